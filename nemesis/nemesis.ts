@@ -43,6 +43,8 @@ export interface NemesisOptions {
    * succeeded. Behind several roles, failures count too, unless the caller needs `successes`.
    */
   watchLoad?(needs?: 'successes'): () => boolean;
+  /** The same for further workloads in the cluster. A fault waits for them only briefly, and not before a walk. */
+  readonly watchCompanions?: (() => () => boolean) | undefined;
   /** Whether the system still has the nodes that it needs, so that only successes show the fault to be exercised. */
   mustServe?(loss: Loss): boolean;
   /** Multiplies the rate of operations for a time; 0 stops them. Absent if the rate must stay as it is. */
@@ -135,6 +137,7 @@ const overlapTimeoutMs = 5000;
  * continue without a follower, so short turns would all fail, however often they were repeated.
  */
 const slowOverlapTimeoutMs = 20_000;
+const companionOverlapMs = 1500;
 const overlapPollMs = 50;
 /** A turn without a target retries at this interval until it ends. */
 const targetRetryMs = 100;
@@ -516,6 +519,7 @@ async function waitForOverlap({ context, evidence, overlapMs }: FaultTrack, loss
   const { cluster, watchLoad, mustServe, time, signal, timeline, walk, failoverMs = 0, speed = 1 } = context;
   if (!hasQuorum(cluster.nodes, loss)) return true; // no operation can succeed now
   const hasOverlap = watchLoad?.(mustServe?.(loss) ? 'successes' : undefined) ?? (() => true);
+  const haveAllOverlap = walk === undefined ? context.watchCompanions?.() : undefined;
   const mayBeSlow = walk?.isServiceLost === false && evidence.length === 0;
   const slowMs = mayBeSlow ? Math.max(slowOverlapTimeoutMs / speed, 3 * failoverMs) : 0;
   const deadlineMs = Math.min(timeline.endMs, time.nowMs() + (overlapMs ?? Math.max(overlapTimeoutMs, slowMs)));
@@ -523,6 +527,9 @@ async function waitForOverlap({ context, evidence, overlapMs }: FaultTrack, loss
     if (signal.aborted || time.nowMs() >= deadlineMs) return false;
     await time.sleep(overlapPollMs, signal);
   }
+  const lastMs = Math.min(timeline.endMs, time.nowMs() + companionOverlapMs);
+  while (haveAllOverlap?.() === false && !signal.aborted && time.nowMs() < lastMs)
+    await time.sleep(overlapPollMs, signal);
   return true;
 }
 

@@ -4,10 +4,10 @@ import type { DefinedSystem } from '../../system-under-test/define/defined-syste
 import { activateConfig, registerSystem } from '../config/in-use.ts';
 import type { LoadApi } from '../config/load.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
-import { runSummary } from '../report/run-text.ts';
+import { describeRun } from '../run/companions/describe.ts';
 import { defaultEnvironmentFor, defaults, defaultsFor, plan, type RunRequest } from '../run/plan.ts';
-import { runAndStore, shrinkCommand } from '../run/stored-run.ts';
-import { summarise } from '../store/run-summary.ts';
+import { runAndStore } from '../run/stored-run.ts';
+import { overallResult, summarise } from '../store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { freshSeed, requireWritable } from '../support/host.ts';
 import { asList, type OneOrMore } from '../support/one-or-more.ts';
@@ -16,7 +16,7 @@ import { asList, type OneOrMore } from '../support/one-or-more.ts';
 export interface RunOptions {
   /** The system to test: the result of `defineSystem`, or a system name. */
   readonly system: DefinedSystem | string;
-  /** The workload: a name, or the path of a module. Required unless the system has `requests`. */
+  /** The workload: a name, several as in `'set+bank'`, or the path of a module. Required unless the system has `requests`. */
   readonly workload?: string;
   /** Faults to inject, as in `'partition'`, `['kill', 'pause:one']` or `'all'`. Default: none. */
   readonly nemesis?: OneOrMore<string>;
@@ -109,13 +109,10 @@ export async function run(runOptions: RunOptions, loadApi: LoadApi): Promise<Run
     );
   requireWritable(work.store);
   const done = await runAndStore(work);
-  if (done.infrastructureError !== undefined && done.verdict.verdict !== 'violation')
-    throw new EnvironmentError(done.infrastructureError);
-  const { record, verdict, reportPath } = done;
-  return {
-    ...summarise(done),
-    explanation: runSummary({ run: record, verdict, reportPath, shrink: shrinkCommand(done) }),
-  };
+  const result = overallResult(summarise(done));
+  if (result.infrastructureError !== undefined && result.verdict !== 'violation')
+    throw new EnvironmentError(result.infrastructureError);
+  return { ...result, explanation: describeRun(done) };
 }
 
 /** The options that `run` and `simulate` share, without defaults. Registers a system that is given as an object. */

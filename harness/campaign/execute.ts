@@ -10,7 +10,7 @@ import { defined } from '../support/defined.ts';
 import { monotonicMs, now } from '../support/host.ts';
 import { oneLine } from '../support/terminal.ts';
 import { type DispatchOptions, dispatchJobs } from './execution/dispatch.ts';
-import { type FinishedRun, isFinding, jsonOf, outcomeOf } from './execution/finished-run.ts';
+import { type FinishedRun, isFinding, jsonOf, outcomeOf, runsOfCluster } from './execution/finished-run.ts';
 import { KeptInCampaign } from './execution/kept-findings.ts';
 import { type Progress, progressOf, showTrialProgress, silentProgress } from './execution/progress.ts';
 import type { ExecutedCampaign } from './judge.ts';
@@ -22,7 +22,7 @@ import type { PlannedCampaign, PlannedRun } from './plan.ts';
 import { isRun, type JobPlan } from './planning/job-plan.ts';
 import { withoutBlindFaults } from './planning/scope.ts';
 import { TimedRuns } from './planning/timed-runs.ts';
-import { campaignRun, prunedIfPass } from './record/entry.ts';
+import { campaignRun, companionEntries, prunedIfPass } from './record/entry.ts';
 import { CampaignRecordWriter } from './record/record-writer.ts';
 import type { Checkpoint } from './resume/checkpoint.ts';
 import type { CampaignSettings } from './settings.ts';
@@ -262,19 +262,20 @@ export class Execution implements AsyncDisposable {
   }
 
   #onEnd(run: FinishedRun, replaces: FinishedRun | undefined, progress: Progress): void {
-    const outcome = outcomeOf(run);
-    if (this.#found.signal.aborted && !isFinding(outcome)) {
+    const outcomes = runsOfCluster(run).map(outcomeOf);
+    if (this.#found.signal.aborted && !outcomes.some(isFinding)) {
       this.#cutShort.add(run);
       progress.drop(run);
       return;
     }
     // A trial has one kill, so its finding may rarely recur. The first run gets its chance to show it better.
-    const hasFailed = outcome.verdict === 'violation' || (this.#hasTrialFailed && run.plan === this.#firstPlan);
+    const hasFailed =
+      outcomes.some(({ verdict }) => verdict === 'violation') || (this.#hasTrialFailed && run.plan === this.#firstPlan);
     if (this.#settings.stopsOnViolation && hasFailed) this.#found.abort();
     this.#waits.delete(JSON.stringify(run.plan.request));
     progress.end(run, replaces);
     this.#writing = this.#writing.then(() => this.#record(run));
-    this.#settings.terminal.printJson?.(jsonOf(run));
+    for (const one of runsOfCluster(run)) this.#settings.terminal.printJson?.(jsonOf(one));
   }
 
   async #record(run: FinishedRun): Promise<void> {
@@ -282,7 +283,7 @@ export class Execution implements AsyncDisposable {
     const { place, repetition } = this.#plannedRun(run.plan);
     const entry = await campaignRun(store, this.#writer.id, run);
     const stored = prunesPasses && isRun(run.plan) ? await prunedIfPass(store, entry) : entry;
-    this.#writer.add({ ...stored, place, repetition });
+    this.#writer.add({ ...stored, place, repetition }, await companionEntries(store, this.#writer.id, run));
   }
 
   #progressOf(plans: readonly JobPlan[]): Progress {

@@ -78,7 +78,8 @@ export function choiceOptions(argv: Argv): Argv {
     .option('system', { ...systemOption, defaultDescription: "faultline.yaml, or the config's only system" })
     .option('workload', {
       type: 'string',
-      describe: 'client workload: a name from faultline list workloads, or the path of a module',
+      describe:
+        'client workload: a name from faultline list workloads, several as in set+bank, or the path of a module',
       defaultDescription: 'requests, if the system has some',
     })
     .option('nemesis', {

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { resultsOfError } from '../report/ci/results.ts';
-import { runSummary } from '../report/run-text.ts';
+import { describeRun } from '../run/companions/describe.ts';
 import { plan as planOf, type RunPlan } from '../run/plan.ts';
-import { runAndStore, shrinkCommand } from '../run/stored-run.ts';
-import { endOf, type RunSummary, summarise } from '../store/run-summary.ts';
+import { runAndStore } from '../run/stored-run.ts';
+import { endOf, overallResult, type RunSummary, summarise } from '../store/run-summary.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { freshSeed, now, requireWritable } from '../support/host.ts';
@@ -91,13 +91,11 @@ async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
   try {
     const { signal } = interrupt;
     const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, quiet: json });
-    const { record, verdict, reportPath } = done;
-    const parts = { run: record, verdict, reportPath, shrink: shrinkCommand(done), isBrief: !flag(args, 'details') };
-    const summary = summarise(done);
+    const summary = overallResult(summarise(done));
     process.stdout.write(
       json
         ? `${printable(JSON.stringify(summary))}\n`
-        : `\n${runSummary(parts, { colour: wantsColour(process.stdout) })}`,
+        : `\n${describeRun(done, { isBrief: !flag(args, 'details') }, { colour: wantsColour(process.stdout) })}`,
     );
     if (done.infrastructureError !== undefined) logToStderr(`faultline: ${done.infrastructureError}`);
     return summary;

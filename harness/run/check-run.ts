@@ -45,13 +45,16 @@ export interface RunOutcome {
 export interface UncheckedRun extends Pick<RunOutcome, 'observations'> {
   readonly state: RunState;
   readonly statements: readonly RecordedStatement[] | undefined;
+  /** Empty if they were only background load. */
+  readonly companions: readonly UncheckedRun[];
 }
 
 export function outcomeOf({ state, observations: observed, statements }: UncheckedRun): RunOutcome {
   const { recording, tested, redactor, interrupted } = state;
   const servers = state.isVirtualTime && tested.length > 0 && { servers: tested };
   const security = state.options.driver.replayed?.bypassesRowSecurity && { bypassesRowSecurity: true as const };
-  const schedule = recording && { ...withNetwork(recording.schedule, state), ...servers, ...security };
+  const recorded = state.isCompanion ? recording?.scheduleOf(state.options.plan) : recording?.schedule;
+  const schedule = recorded && { ...withNetwork(recorded, state), ...servers, ...security };
   // An interrupt may also arrive during an earlier attempt at this check.
   const interrupt = interrupted === undefined ? [] : [{ kind: 'interrupted' as const, what: interrupted }];
   const observations = redactor.record({ ...observed, incidents: [...observed.incidents, ...interrupt] });

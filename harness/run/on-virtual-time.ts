@@ -1,5 +1,5 @@
 import type { Time } from '../support/time.ts';
-import type { RunOptions } from './run-state.ts';
+import type { RunHistory, RunOptions } from './run-state.ts';
 
 /**
  * While users' programs are simulated, all code that an event runs gets virtual timers and sockets. This keeps the run's
@@ -7,18 +7,21 @@ import type { RunOptions } from './run-state.ts';
  * `finished` releases the signals, which would otherwise keep the whole simulation in memory.
  */
 export function separateFromHost(options: RunOptions, finished: AbortSignal): RunOptions {
-  const { plan, environment, history, signal, stopEarly, onPhase, onEvent } = options;
+  const { plan, environment, history, companionHistories, signal, stopEarly, onPhase, onEvent } = options;
   const { outside } = environment;
   if (outside === undefined || plan.system.simulation !== undefined) return options;
+  const onHost = (own: RunHistory): RunHistory => ({
+    append: (line) => outside(() => own.append(line)),
+    close: () => outside(() => own.close()),
+    readBack: () => own.readBack(),
+  });
   return {
     ...options,
     signal: asEvent(signal, environment.time, finished),
     ...(stopEarly && { stopEarly: asEvent(stopEarly, environment.time, finished) }),
-    history: {
-      append: (line) => outside(() => history.append(line)),
-      close: () => outside(() => history.close()),
-      readBack: () => history.readBack(),
-    },
+    history: onHost(history),
+    companionHistories:
+      companionHistories && new Map([...companionHistories].map(([name, own]) => [name, onHost(own)])),
     onPhase: (name) => outside(() => onPhase(name)),
     ...(onEvent && { onEvent: (event) => outside(() => onEvent(event)) }),
   };

@@ -1,4 +1,3 @@
-import type { Isolation } from '../../checkers/transactions/isolation.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { resizeName } from '../../nemesis/faults/resize.ts';
@@ -37,13 +36,14 @@ import { givenSetting, setting } from '../support/settings.ts';
 import { concurrency, durationMs } from '../support/units.ts';
 import { stdioWorkloads, workloadNamed, workloads } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
-import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
+import { atIsolation } from '../workloads/isolation.ts';
 import { checkExcludedFaults } from '../workloads/known-limits.ts';
 import { workloadsIn } from '../workloads/sharing.ts';
-import { atReads, whyUnsuitable } from '../workloads/weak-reads.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { requirementOf, withProgressBound } from './availability/needs.ts';
+import { companionPlans } from './companions/plans.ts';
 import { atSpeed, requireSpeed } from './planning/at-speed.ts';
+import { isolationFor, withGuaranteesOf } from './planning/checks.ts';
 
 export type { RunPlan, RunRequest };
 
@@ -85,7 +85,7 @@ export function defaultsFor(system: string, workload = 'requests'): Partial<RunR
 export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, hasVirtualTime(request.environment) ? simulatedSecret : undefined);
   requireSecrets(request, system, [request.workload, request.nemesis, ...request.bugs]);
-  const [main = ''] = workloadsIn(request.workload);
+  const [main] = workloadsIn(request.workload);
   const named = system.stdio === undefined ? workloadNamed(main) : undefined;
   const [workloadOptions, forSystem] = splitOptions(request, system, named);
   requireSpeed(request, system);
@@ -123,7 +123,7 @@ export function plan(request: RunRequest): RunPlan {
   const isolation = isolationFor(request, configured, workload);
   const timed = withLimitsOf(request, configured);
   requirementOf(timed, nodes);
-  return {
+  const planned: RunPlan = {
     request,
     system: timed,
     reference,
@@ -153,6 +153,9 @@ export function plan(request: RunRequest): RunPlan {
         }
       : {}),
   };
+  // The run plans them again, for the system that it has started.
+  companionPlans(planned);
+  return planned;
 }
 
 function stdioWorkload(name: string, { stdio }: System, options: RunPlan['options']): Workload {
@@ -187,17 +190,6 @@ export function withLimitsOf(request: RunRequest, system: System): System {
   return { ...limited, processes: { ...system.processes, readyWithinMs } };
 }
 
-/** The workload with the system's request timeout, and the checkers for its reads. @throws UsageError */
-export function withGuaranteesOf(system: System, options: RunPlan['options'], workload: Workload): Workload {
-  const { requestTimeoutMs, reads, health } = system;
-  const why = whyUnsuitable(workload, system);
-  if (why !== undefined) throw new UsageError(why);
-  const boundMs = health.progress?.withinMs?.(options);
-  // Fast clocks do not speed up the copying of data, so replicas get their whole time before the final reads.
-  const promised = atReads(workload, reads, boundMs && boundMs * (system.speed ?? 1));
-  return requestTimeoutMs === undefined ? promised : { ...promised, timeoutMs: requestTimeoutMs };
-}
-
 /** The part of a plan that starts a system with roles, for a command without a workload. @throws UsageError */
 export function clusterOf(
   request: Pick<RunRequest, 'system' | 'environment' | 'options'>,
@@ -212,21 +204,6 @@ export function clusterOf(
   const system = serviceProvider(environment)(named.configured?.(options) ?? named);
   const resolved = environment.resolve?.(system, options, defaults.nemesis) ?? { system };
   return { ...resolved, options, nodes: nodeNames(resolved.system, 1) };
-}
-
-/** A level that the system declares replaces the default, but not a weaker level that a workload chose. @throws UsageError */
-function isolationFor({ isolation }: RunRequest, system: System, workload: Workload): Isolation | undefined {
-  if (isolation !== undefined) return levelNamed(isolation);
-  if (system.isolation === undefined) return undefined;
-  const declared = levelNamed(system.isolation, `isolation level of system '${system.name}'`);
-  return isolationOf(workload) === 'strict-serializable' ? declared : undefined;
-}
-
-/** For a list of runs with several workloads: `isolation` for those that check a level, and nothing for the others. */
-export function isolationWhereChecked(workload: string, isolation: string | undefined): Pick<RunRequest, 'isolation'> {
-  if (isolation === undefined) return {};
-  levelNamed(isolation);
-  return isolationOf(workloadNamed(workload)) === undefined ? {} : { isolation };
 }
 
 /** The first option that is given as `OLD..NEW`. A value that the system declares may itself contain dots. */

@@ -25,7 +25,10 @@ import type { StartedSystem } from './phases/started-system.ts';
 import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recording/recorder.ts';
 import { Redactor } from './recording/redactor.ts';
+import { ExchangeLog } from './violation/exchange-log.ts';
 import type { ViolationRecorder } from './violation/violation-recorder.ts';
+
+export type RunHistory = HistorySink & { close(): void; readBack(): Uint8Array };
 
 /** The inputs and host services that a run needs. */
 export interface RunOptions {
@@ -41,7 +44,9 @@ export interface RunOptions {
   readonly runDirectory: string;
   readonly storeDirectory: string;
   readonly basePort?: number | undefined;
-  readonly history: HistorySink & { close(): void; readBack(): Uint8Array };
+  readonly history: RunHistory;
+  /** By workload. Without them, companions are only background load, as in a replay. */
+  readonly companionHistories?: ReadonlyMap<string, RunHistory> | undefined;
   /** Records the faults that would outlive the harness. */
   readonly journal?: Journal;
   /** The programs that have been started so far. */
@@ -103,9 +108,14 @@ export class RunState {
   /** The plan changes if the cluster has `definitions`. */
   options: RunOptions;
   readonly recorder: Recorder;
-  readonly observations = new ObservationLog();
+  readonly observations: ObservationLog;
   readonly redactor: Redactor;
   readonly keys: UsedKeys;
+  /** Only in a stored run. */
+  readonly exchanges: ExchangeLog | undefined;
+  readonly isCompanion: boolean;
+  /** Added once the cluster is ready. They get the notes of the faults, and follow the phases until their final one. */
+  readonly companions: RunState[] = [];
 
   /** Set once the nodes have started. See `running` and `started`. */
   cluster: RunningCluster | undefined;
@@ -126,12 +136,12 @@ export class RunState {
   /** By the end of the recovery. */
   hasCrashed = false;
 
-  readonly phases: { name: string; startNs: number; endNs?: number }[] = [];
+  readonly phases: { name: string; startNs: number; endNs?: number }[];
   plannedFaults: PlannedFaults = { names: [], steps: [] };
   nemesis: NemesisReport | undefined;
   /** Only for a run with `--at`. */
   crashPoint: CrashRecord | undefined;
-  readonly clocks: ClockSample[] = [];
+  readonly clocks: ClockSample[];
   /** The statuses that the nodes reported after the faults. */
   statuses: Statuses = new Map();
   tested: readonly Tested[] = [];
@@ -139,13 +149,21 @@ export class RunState {
   changedFiles: readonly ChangedFile[] = [];
   messages: MessageCounts | undefined;
 
-  constructor(options: RunOptions) {
+  /** A companion is given the state of the `main` workload. */
+  constructor(options: RunOptions, main?: RunState) {
     this.options = options;
+    this.isCompanion = main !== undefined;
+    this.observations = new ObservationLog(main?.observations);
+    this.phases = main?.phases.map((phase) => ({ ...phase })) ?? [];
+    this.clocks = main?.clocks ?? [];
+    this.exchanges = options.violationRecorder && (main ? new ExchangeLog() : options.violationRecorder.exchanges);
     this.keys = new UsedKeys(options.plan.nodes.length);
-    this.redactor = options.redactor ?? new Redactor(options.plan.system, options.plan.options);
+    this.redactor = main?.redactor ?? options.redactor ?? new Redactor(options.plan.system, options.plan.options);
     const onEvent: Recorder['onEvent'] = (event) => {
       options.onEvent?.(event);
       this.keys.record(event);
+      if (event.process === 'nemesis')
+        for (const { recorder } of this.companions) recorder.note(event.f, event.value ?? null);
     };
     this.recorder = new Recorder(options.environment.time, options.history, onEvent, this.redactor);
   }
@@ -224,11 +242,15 @@ export class RunState {
   /** Ends the current phase and starts the next. */
   phase(name: string): void {
     // No sample of the host may span two phases.
-    const startNs = this.observations.host?.endSample() ?? this.nowNs;
+    this.#beginPhase(name, (this.isCompanion ? undefined : this.observations.host?.endSample()) ?? this.nowNs);
+  }
+
+  #beginPhase(name: string, startNs: number): void {
     this.#endPhase(startNs);
     this.phases.push({ name, startNs });
     this.recorder.phase = name;
     this.options.onPhase(name);
+    if (name !== 'final') for (const companion of this.companions) companion.#beginPhase(name, startNs);
   }
 
   /** Ends the last phase and closes the history. */
@@ -236,6 +258,7 @@ export class RunState {
     this.#endPhase(this.nowNs);
     this.recorder.close();
     this.options.history.close();
+    for (const companion of this.companions) companion.end();
   }
 
   #endPhase(endNs: number): void {

@@ -2,8 +2,10 @@
  * A run starts a cluster, applies load and faults to it, records what happens, and reaches a verdict. This file lists its
  * phases. `plan.ts` validates the request before, and `stored-run.ts` gives the run a directory and a report.
  */
+
 import { watchWarnings } from '../../system-under-test/define/warn-once.ts';
 import { outcomeOf, type RunOutcome, type UncheckedRun } from './check-run.ts';
+import { checkedCompanions, shareClusterState } from './companions/phases.ts';
 import { separateFromHost } from './on-virtual-time.ts';
 import { finalPhase } from './phases/final-phase.ts';
 import { healRemaining } from './phases/heal-journal.ts';
@@ -48,9 +50,9 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
       }
       if (driver.afterLoad !== undefined && !state.endsEarly) await driver.afterLoad(state);
       if (!state.endsEarly) await recover(state);
-      const isSteady = mayResumeLoad(state) && (await resumeLoad(state));
-      await finalPhase(state, isSteady);
-      await state.activeClients.close();
+      shareClusterState(state);
+      await Promise.all([state, ...checkedCompanions(state)].map(finishWorkload));
+      for (const { activeClients } of [state, ...state.companions]) await activeClients.close();
       await inspectStart(state);
     }
     reportInfrastructure(state);
@@ -60,4 +62,9 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
     stopped = await stop(state, searchLogs);
   }
   return uncheckedRunOf(state, stopped, warnings());
+}
+
+async function finishWorkload(state: RunState): Promise<void> {
+  const isSteady = mayResumeLoad(state) && (await resumeLoad(state));
+  await finalPhase(state, isSteady);
 }

@@ -5,13 +5,16 @@ import { writeReport } from '../report/write-report.ts';
 import { markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { incidentIn, writeObservations } from '../store/observations.ts';
+import { decisiveRun, summarise } from '../store/run-summary.ts';
 import { describeDiskErrorOfRun, hasNoSpace } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { shellCommand } from '../support/format.ts';
 import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
-import { type Attempt, attemptRun, newDirectory, type Outcome, replayCommand } from './attempts/attempt.ts';
+import { type Attempt, attemptRun, newDirectory, replayCommand } from './attempts/attempt.ts';
+import type { Outcome } from './attempts/conclude.ts';
 import type { RunOutcome } from './check-run.ts';
+import { copyEvidence } from './companions/store.ts';
 import { findBlame } from './control/find-blame.ts';
 import { doubtedInstruments, type Instrument } from './control/instruments.ts';
 import { requestAtNormalSpeed } from './control/normal-speed.ts';
@@ -28,7 +31,12 @@ export interface StoredRun extends Outcome {
   readonly directory: string;
   /** Undefined if the report could not be written. */
   readonly reportPath: string | undefined;
+  /** The companions that have a problem of their own. */
+  readonly companionRuns?: readonly StoredRun[];
 }
+
+/** Each takes minutes, and a finding that is not confirmed remains a suspect. */
+const maxConfirmedCompanions = 3;
 
 /**
  * Executes one run in its own directory, from cluster startup to the report, and shows progress on stderr.
@@ -36,7 +44,25 @@ export interface StoredRun extends Outcome {
  * If a finding that timing alone could cause recurs at normal speed, that run is the result.
  */
 export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
-  const first = await runOnce(work);
+  const first = await runOnce({ ...work, checksCompanions: work.schedule === undefined && !work.isProvisional });
+  const main = await confirmed(work, first);
+  const { companions } = first.record;
+  if (companions === undefined) return main;
+
+  const companionRuns: StoredRun[] = [];
+  for (const { directory, ...outcome } of first.ofCompanions ?? []) {
+    const stored = await finish(work, directory, outcome, first.directory);
+    const isProven = [main, ...companionRuns].some(({ verdict }) => verdict.verdict === 'violation');
+    const isDue = !isProven && companionRuns.length < maxConfirmedCompanions;
+    companionRuns.push(isDue ? await confirmed(work, stored) : stored);
+  }
+  const all = { ...main, record: { ...main.record, companions }, companionRuns };
+  const { dir, report } = decisiveRun(summarise(all));
+  if (companionRuns.length > 0 && report !== '') await markLatest(work.store, dir);
+  return all;
+}
+
+async function confirmed(work: StoredRunOptions, first: StoredRun): Promise<StoredRun> {
   const { confirmation, record, infrastructureError } = first;
   if (confirmation === undefined || work.signal.aborted || infrastructureError !== undefined) return first;
   const { what, runs } = confirmation;
@@ -112,8 +138,10 @@ async function untilLastAttempt(directory: string, work: StoredRunOptions): Prom
 const whyNotStarted = ({ observations, verdict }: Outcome): string | undefined =>
   verdict.verdict === 'violation' ? undefined : incidentIn(observations, 'failed-start', 'not-ready')?.what;
 
-async function finish(work: StoredRunOptions, directory: string, outcome: Outcome): Promise<StoredRun> {
+/** A companion's history and logs come from the directory of the `main` run. */
+async function finish(work: StoredRunOptions, directory: string, outcome: Outcome, main?: string): Promise<StoredRun> {
   try {
+    if (main !== undefined) await copyEvidence(main, outcome.record.workload, directory);
     await writeRecords(directory, outcome);
     const reportPath = work.isProvisional ? undefined : await publish(work.store, directory);
     return { ...outcome, directory, reportPath };

@@ -31,6 +31,8 @@ export const files = {
   savedRaces: 'races.yaml',
   /** Only for Maelstrom nodes. */
   messages: 'messages.jsonl',
+  /** The history or the verdict of a workload that shared the cluster. */
+  ofCompanion: (workload: string, file: string): string => `companion-${fileName(workload)}-${file}`,
   nodeLog: (node: string): string => `${fileName(node)}.log`,
 } as const;
 

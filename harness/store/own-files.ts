@@ -13,8 +13,8 @@ const runFiles: readonly string[] = [
   files.messages,
   ...Object.values(maelstromFiles),
 ];
-/** Logs of nodes, client processes and their supervisor, and temporary files left by a killed run. */
-const auxiliaryFile = /^((n|c)\d+|keeper)\.log$|^\..*\.tmp$/;
+/** Logs of nodes, client processes and their supervisor, the files of companions, and temporary files left by a killed run. */
+const auxiliaryFile = /^((n|c)\d+|keeper)\.log$|^companion-.+-(history\.jsonl|verdict\.json)$|^\..*\.tmp$/;
 
 /** The record does not list the nodes, whose logs are named by role. A log that was written later is the user's. */
 export function isOwnFile(name: string, directory: string, { verdictFile, ownFiles }: Contents): boolean {

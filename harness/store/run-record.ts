@@ -85,6 +85,17 @@ const minCounts = z.object({ ok: z.number(), duringFault: z.number() });
 /** A program or image. Equal digests mean equal code. */
 const tested = z.object({ name: z.string(), digest: z.string() });
 
+/** The result of a workload that shared the cluster. A problem that another workload reports leaves it undecided. */
+export const companionResultSchema = z.object({
+  workload: z.string(),
+  verdict: z.enum(['pass', 'violation', 'undecided']),
+  why: z.string(),
+  doubts: z.array(doubtSchema),
+  /** What its history was checked for, and how many of its operations succeeded. */
+  checked: z.object({ guarantees: z.array(z.string()), operations: z.number() }),
+  situations: z.record(z.string(), z.number()),
+});
+
 export const runRecordSchema = z.object({
   version: z.literal(2),
   faultline: z.object({ version: z.string(), commit: z.string().exactOptional() }),
@@ -102,6 +113,8 @@ export const runRecordSchema = z.object({
   workload: z.string(),
   /** The workload's module, relative to the run directory. Absent for a built-in workload. */
   workloadFile: z.string().exactOptional(),
+  /** Only in the record of the main workload, once they are checked. */
+  companions: z.array(companionResultSchema).exactOptional(),
   /** The list as given on the command line, `none` for a run without faults. */
   nemesis: z.string(),
   environment: z.string(),
@@ -241,6 +254,7 @@ export const verdictRecordSchema = z.object({
 export type RunRecord = z.infer<typeof runRecordSchema>;
 export type VerdictRecord = z.infer<typeof verdictRecordSchema>;
 export type VerdictKind = VerdictRecord['verdict'];
+export type CompanionResult = z.infer<typeof companionResultSchema>;
 export type Finding = z.infer<typeof finding>;
 export type Tested = z.infer<typeof tested>;
 export type Phase = z.infer<typeof phase>;

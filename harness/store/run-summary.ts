@@ -1,7 +1,7 @@
 import type { InvariantSummary } from '../../checkers/properties/applications/invariants.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
-import { type Doubt, doubtRules } from './doubts.ts';
+import { type Doubt, doubtRules, isSuspect } from './doubts.ts';
 import { invariantsIn } from './invariants.ts';
 import type { FaultRecord, RunRecord, VerdictRecord } from './run-record.ts';
 import type { TrialResult } from './trial-result.ts';
@@ -32,6 +32,9 @@ export interface RunSummary {
   readonly firstAttempt?: FirstAttempt;
   readonly system: string;
   readonly workload: string;
+  /** The workloads that shared the cluster, and the runs of those with a problem of their own. */
+  readonly companions?: RunRecord['companions'];
+  readonly companionRuns?: readonly RunSummary[];
   readonly nemesis: string;
   readonly seed: number;
   readonly operations: RunRecord['operations'];
@@ -66,6 +69,7 @@ interface SummaryInput {
   readonly record: RunRecord;
   readonly verdict: VerdictRecord;
   readonly infrastructureError?: string;
+  readonly companionRuns?: readonly SummaryInput[];
 }
 
 export function declaredIn({ coverage }: VerdictRecord): Pick<RunSummary, 'declared'> {
@@ -74,7 +78,7 @@ export function declaredIn({ coverage }: VerdictRecord): Pick<RunSummary, 'decla
 }
 
 /** A repetition that passes must not replace a suspect. */
-function overloadIn(record: VerdictRecord): Pick<RunSummary, 'overload'> {
+export function overloadIn(record: VerdictRecord): Pick<RunSummary, 'overload'> {
   const overload = record.coverage.find(({ cause }) => cause === 'overload');
   const explainsAll = record.doubts.every((one) => one.class === 'thin' || doubtRules[one.kind].followsOverload);
   return overload !== undefined && record.verdict === 'undecided' && explainsAll ? { overload: overload.what } : {};
@@ -86,6 +90,7 @@ export const summarise = ({
   record: run,
   verdict,
   infrastructureError,
+  companionRuns = [],
 }: SummaryInput): RunSummary => ({
   dir: directory,
   report: reportPath ?? '',
@@ -100,6 +105,8 @@ export const summarise = ({
   ...(infrastructureError === undefined && overloadIn(verdict)),
   system: run.system,
   workload: run.workload,
+  ...(run.companions && { companions: run.companions }),
+  ...(companionRuns.length > 0 && { companionRuns: companionRuns.map(summarise) }),
   nemesis: run.nemesis,
   seed: run.seed,
   operations: run.operations,
@@ -127,6 +134,28 @@ export const endOf = ({
   infrastructureError,
 }: Pick<RunSummary, 'verdict' | 'infrastructureError'>): ExitOutcome =>
   infrastructureError === undefined || verdict === 'violation' ? verdict : 'error';
+
+/** Of the stored runs of a cluster, the first with the most serious result. */
+export function decisiveRun(main: RunSummary): RunSummary {
+  const all = [main, ...(main.companionRuns ?? [])];
+  return (
+    all.find((run) => endOf(run) === 'violation') ??
+    all.find((run) => endOf(run) === 'error') ??
+    all.find(({ doubts }) => doubts?.some(isSuspect)) ??
+    all.findLast(({ verdict }) => verdict !== 'pass') ??
+    main
+  );
+}
+
+/** The result of all workloads of a cluster. It is a pass only if each of them passed. */
+export function overallResult(main: RunSummary): RunSummary {
+  const { companions = [], companionRuns } = main;
+  const decisive = decisiveRun(main);
+  if (decisive !== main) return { ...decisive, companions, ...(companionRuns && { companionRuns }) };
+  const open = companions.find(({ verdict }) => verdict !== 'pass');
+  if (open === undefined || main.verdict !== 'pass') return main;
+  return { ...main, verdict: open.verdict, why: `${open.workload}: ${open.why}`, doubts: open.doubts };
+}
 
 /** The verdict and its headline in one line: `violation: 184 acknowledged writes were lost`. */
 export function verdictLine(verdict: VerdictRecord | undefined): string {

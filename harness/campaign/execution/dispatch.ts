@@ -4,7 +4,7 @@ import { type Executor, keyOf, type WorkUnit } from '../../run/jobs/job.ts';
 import { type RunUnit, summaryIn } from '../../run/jobs/run-unit.ts';
 import type { FirstAttempt, RunSummary } from '../../store/run-summary.ts';
 import { isExclusive, isRun, type JobPlan } from '../planning/job-plan.ts';
-import { type FinishedRun, finishedRun, outcomeOf } from './finished-run.ts';
+import { type FinishedRun, finishedRun, outcomeOf, runsOfCluster } from './finished-run.ts';
 
 export interface DispatchOptions {
   readonly executor: Pick<Executor, 'capacity' | 'run' | 'withdraw'>;
@@ -46,7 +46,10 @@ export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchO
   const execute = async ({ plan, unit }: Job): Promise<FinishedRun> => {
     options.onStart(plan);
     const run = finishedRun(plan, await executor.run(unit, signal));
-    return options.triage?.(run) ?? run;
+    if (options.triage === undefined) return run;
+    const companionRuns: FinishedRun[] = [];
+    for (const own of run.companionRuns ?? []) companionRuns.push(await options.triage(own));
+    return { ...(await options.triage(run)), ...(run.companionRuns && { companionRuns }) };
   };
   const end = (run: FinishedRun): void => {
     ended.push(run);
@@ -62,7 +65,9 @@ export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchO
   await startEach(jobs, nextJob, options, async (job) => {
     const first = await execute(job);
     const summary = summaryIn(first);
-    if (onOverload === undefined || summary?.overload === undefined || signal.aborted) return end(first);
+    // A repetition would discard what the companions have found.
+    const isFinal = signal.aborted || first.companionRuns !== undefined;
+    if (onOverload === undefined || summary?.overload === undefined || isFinal) return end(first);
     overloaded.push({ job, first, summary });
     onOverload(first);
   });
@@ -149,6 +154,7 @@ function unitOf(plan: JobPlan, place: number, { id: campaign, stopOnViolation }:
 }
 
 /** Whether or not it is accepted. */
-const hasViolation = ({ triage: _, ...run }: FinishedRun): boolean => outcomeOf(run).verdict === 'violation';
+const hasViolation = (cluster: FinishedRun): boolean =>
+  runsOfCluster(cluster).some(({ triage: _, ...run }) => outcomeOf(run).verdict === 'violation');
 
 const firstAttemptOf = ({ dir, why, overload = '' }: RunSummary): FirstAttempt => ({ dir, why, overload });

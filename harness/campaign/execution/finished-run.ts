@@ -3,7 +3,7 @@ import type { Triage } from '../../findings/kept/triage.ts';
 import type { JobResult, Outcome } from '../../run/jobs/job.ts';
 import { summaryIn } from '../../run/jobs/run-unit.ts';
 import { isSuspect } from '../../store/doubts.ts';
-import { endOf, type FirstAttempt } from '../../store/run-summary.ts';
+import { endOf, type FirstAttempt, type RunSummary } from '../../store/run-summary.ts';
 import { isRun, type JobPlan, kindOf } from '../planning/job-plan.ts';
 
 export interface FinishedRun extends Omit<JobResult, 'startedAt'> {
@@ -13,13 +13,30 @@ export interface FinishedRun extends Omit<JobResult, 'startedAt'> {
   readonly firstAttempt?: FirstAttempt;
   /** Only for a run that shows an accepted finding, or a violation in a system that has some. */
   readonly triage?: Triage;
+  /** The companions with a problem of their own. They have the same `plan`, and `outcomeOf` ignores them. */
+  readonly companionRuns?: readonly FinishedRun[];
 }
 
-export const finishedRun = (plan: JobPlan, { startedAt, ...result }: JobResult): FinishedRun => ({
-  plan,
-  startedAt: new Date(startedAt),
-  ...result,
-});
+export function finishedRun(plan: JobPlan, { startedAt, ...done }: JobResult): FinishedRun {
+  const run = { plan, startedAt: new Date(startedAt), ...done };
+  const summary = summaryIn(run);
+  if (summary?.companionRuns === undefined) return run;
+  const { companionRuns, ...main } = summary;
+  const runOf = (own: RunSummary): FinishedRun => {
+    const result = { kind: 'summary', summary: own };
+    return { ...run, result };
+  };
+  // A main workload that a companion's violation has stopped has nothing to report.
+  const isStopped =
+    companionRuns.some(({ verdict }) => verdict === 'violation') &&
+    endOf(main) === 'undecided' &&
+    main.doubts?.[0]?.kind === 'incomplete';
+  const [first = main, ...others] = isStopped ? companionRuns : [main, ...companionRuns];
+  return { ...runOf(first), companionRuns: others.map(runOf) };
+}
+
+/** The run, and its companions with a problem of their own. */
+export const runsOfCluster = (run: FinishedRun): FinishedRun[] => [run, ...(run.companionRuns ?? [])];
 
 export function outcomeOf({ plan, startedAt, triage, ...done }: FinishedRun): Outcome {
   const own = kindOf(plan).outcomeOf({ ...done, startedAt: startedAt.toISOString() });

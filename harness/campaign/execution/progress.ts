@@ -1,11 +1,13 @@
 import { describeWait, type Wait } from '../../run/attempts/waits.ts';
+import { companionsIn } from '../../run/companions/plans.ts';
+import { summaryIn } from '../../run/jobs/run-unit.ts';
 import type { RunPlan } from '../../run/plan.ts';
 import { describeNemesis } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { StatusLine } from '../../support/status-line.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { isRun, type JobPlan } from '../planning/job-plan.ts';
-import { type FinishedRun, outcomeOf } from './finished-run.ts';
+import { type FinishedRun, outcomeOf, runsOfCluster } from './finished-run.ts';
 import { TimeLeft } from './time-left.ts';
 
 export interface Progress {
@@ -24,10 +26,12 @@ export const silentProgress: Progress = {
   drop: () => undefined,
 };
 
-const usualName = (plan: JobPlan): string =>
-  isRun(plan)
-    ? `${plan.system.name} ${plan.workload.name} ${describeNemesis(plan.nemesis)}`
-    : `${plan.system.name} ${plan.label} ${plan.nemesis}`;
+/** `raft-kv set+9 kill` for a main workload with nine companions. */
+function usualName(plan: JobPlan, workload = plan.workload.name): string {
+  if (!isRun(plan)) return `${plan.system.name} ${plan.label} ${plan.nemesis}`;
+  const { length } = workload === plan.workload.name ? companionsIn(plan.request) : [];
+  return `${plan.system.name} ${workload}${length === 0 ? '' : `+${length}`} ${describeNemesis(plan.nemesis)}`;
+}
 
 /** A log has no line to rewrite, so it gets the status at this interval. */
 const logEveryMs = 30_000;
@@ -38,7 +42,8 @@ export interface Tally {
   readonly timeLeft: TimeLeft<JobPlan>;
   /** Returns the label of the run's line, such as `3/10`. A run that replaces another one is not new. */
   count(plan: JobPlan, isNew: boolean): string;
-  nameOf(plan: JobPlan): string;
+  /** `workload` may be a companion. */
+  nameOf(plan: JobPlan, workload?: string): string;
   /** Such as `3/10 done`. */
   status(): string;
   /** Replaces the estimate of `timeLeft`. */
@@ -105,7 +110,7 @@ export function showProgress(tally: Tally): Progress {
   const logEnd = (prefix: string, run: FinishedRun, remark: string): void => {
     const words = [
       `${prefix} ${outcomeOf(run).verdict}`,
-      nameOf(run.plan),
+      oneLine(tally.nameOf(run.plan, summaryIn(run)?.workload)),
       `${(run.wallMs / 1000).toFixed(1)} s`,
       remark,
     ];
@@ -120,7 +125,8 @@ export function showProgress(tally: Tally): Progress {
     end(run, replaces) {
       tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
       const repeated = run.firstAttempt === undefined ? '' : '(repeated alone) ';
-      logEnd(`[${tally.count(run.plan, replaces === undefined)}]`, run, repeated + outcomeOf(run).headline);
+      const label = `[${tally.count(run.plan, replaces === undefined)}]`;
+      for (const one of runsOfCluster(run)) logEnd(label, one, repeated + outcomeOf(one).headline);
     },
     drop(run) {
       tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());

@@ -4,15 +4,8 @@ import { FileError, LocatedYaml } from '../../../system-under-test/define/yaml/l
 import { networks } from '../../config/request.ts';
 import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import { declaredSystem } from '../../config/systems.ts';
-import {
-  defaultEnvironmentFor,
-  defaults,
-  defaultsFor,
-  isolationWhereChecked,
-  plan,
-  type RunPlan,
-  type RunRequest,
-} from '../../run/plan.ts';
+import { defaultEnvironmentFor, defaults, defaultsFor, plan, type RunPlan, type RunRequest } from '../../run/plan.ts';
+import { isolationWhereChecked } from '../../run/planning/checks.ts';
 import { defined } from '../../support/defined.ts';
 import { UsageError } from '../../support/errors.ts';
 import { readTextFile } from '../../support/text-file.ts';

@@ -1,4 +1,5 @@
 /** A run that faultline has chosen, as the search, the matrix and swarms build it. */
+
 import assert from 'node:assert';
 import { type FaultSpec, formatFaults } from '../../../nemesis/fault-list.ts';
 import { requestedSize } from '../../../system-under-test/contract/nodes.ts';
@@ -9,6 +10,7 @@ import { defaultEnvironmentFor } from '../../run/plan.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { allowsFault, type RunContext } from '../../workloads/exclusions.ts';
 import type { PlannedCluster } from '../../workloads/fault-obstacles.ts';
+import { workloadsIn } from '../../workloads/sharing.ts';
 
 /** Everything about a run that determines which faults it may have. */
 export interface RunSetup {
@@ -37,7 +39,7 @@ export function contextOf(setup: RunSetup): PlannedContext {
   const size = topology ? managedNodes(topology).length : requestedSize(processes, setup.nodes);
   let linkEnds = topology ? new Set(routesOf(topology, true).flatMap(({ from, to }) => [from, to])).size : size;
   if (hasLinks && field && system[field]) linkEnds = hasLinks(system, options) ? Math.max(2, linkEnds) : 0;
-  const workload = stdio === undefined ? workloadNamed(setup.workload) : undefined;
+  const workload = stdio === undefined ? workloadNamed(workloadsIn(setup.workload)[0]) : undefined;
   return { system, workload, options, isolation, cluster: { hosting, size, linkEnds, canSkipFaults } };
 }
 

@@ -6,6 +6,7 @@ import type { OtherKind } from '../../report/overview/overview.ts';
 import { dotOf, outcomeOf as outcomeOfDot } from '../../report/overview/run-dot.ts';
 import { invariantDetails } from '../../report/story-text.ts';
 import { summaryIn } from '../../run/jobs/run-unit.ts';
+import { guaranteesIn } from '../../run/verdict/guarantees.ts';
 import { situationNotes } from '../../run/verdict/situations.ts';
 import type { OtherFailure } from '../../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
@@ -16,16 +17,36 @@ import { storedRuns, totalOf } from '../../store/stored-runs.ts';
 import { defined } from '../../support/defined.ts';
 import { type FinishedRun, outcomeOf } from '../execution/finished-run.ts';
 import { commandOfJob, isRun } from '../planning/job-plan.ts';
-import { guaranteesIn } from './guarantees.ts';
 import type { CampaignRun } from './record.ts';
+
+/** The entries for the problems of a run's companions. */
+export const companionEntries = (store: string, campaign: string, run: FinishedRun): Promise<CampaignRun[]> =>
+  Promise.all(
+    (run.companionRuns ?? []).map(async (own) => {
+      const { reached: _, availability: __, ...entry } = await campaignRun(store, campaign, own);
+      return { ...entry, isCompanion: true as const };
+    }),
+  );
 
 /** Builds the campaign record's entry for a finished run. */
 export async function campaignRun(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
   const judged = withDoubts(withTriage(store, await entryOf(store, campaign, run), run), run);
-  const entry = { ...judged, setup: setupOf(run) };
+  const entry = { ...withCompanions(judged, run), setup: setupOf(run) };
   if (run.firstAttempt === undefined) return entry;
   const { dir, why, overload } = run.firstAttempt;
   return { ...entry, firstAttempt: { id: idIn(store, dir), why, overload } };
+}
+
+function withCompanions(entry: CampaignRun, run: FinishedRun): CampaignRun {
+  const all = summaryIn(run)?.companions;
+  if (all === undefined) return entry;
+  const ownEntries = (run.companionRuns ?? []).map((own) => summaryIn(own)?.workload);
+  const companions = all.filter(({ workload }) => !ownEntries.includes(workload));
+  if (entry.reached === undefined) return { ...entry, companions };
+  const situations = { ...entry.reached.situations };
+  for (const [name, count] of all.flatMap((one) => Object.entries(one.situations)))
+    situations[name] = (situations[name] ?? 0) + count;
+  return { ...entry, companions, reached: { ...entry.reached, situations } };
 }
 
 function setupOf({ plan }: FinishedRun): Record<string, string> {

@@ -25,7 +25,7 @@ export type CampaignStart = Pick<
 export class CampaignRecordWriter {
   readonly #store: string;
   #head: Omit<CampaignRecord, 'runs'>;
-  readonly #runs = new Map<number, CampaignRun>();
+  readonly #runs = new Map<number, readonly CampaignRun[]>();
   #writing: Promise<void> = Promise.resolve();
   #isStale = false;
 
@@ -58,7 +58,7 @@ export class CampaignRecordWriter {
   }
 
   get record(): CampaignRecord {
-    return { ...this.#head, runs: inPlanOrder([...this.#runs.values()]) };
+    return { ...this.#head, runs: inPlanOrder([...this.#runs.values()].flat()) };
   }
 
   /** For a campaign that plans further runs from its results. The next write includes the change. */
@@ -67,8 +67,9 @@ export class CampaignRecordWriter {
   }
 
   /** Replaces any run in the same place. Runs that finish during a write are included in the next write. */
-  add(run: CampaignRun & { readonly place: number }): void {
-    this.#runs.set(run.place, run);
+  add(run: CampaignRun & { readonly place: number }, companions: readonly CampaignRun[] = []): void {
+    const { place, repetition } = run;
+    this.#runs.set(place, [run, ...companions.map((own) => ({ ...own, place, ...(repetition && { repetition }) }))]);
     if (this.#isStale) return;
     this.#isStale = true;
     this.#writing = this.#writing.then(() => {

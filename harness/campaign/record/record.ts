@@ -5,7 +5,7 @@ import { keptResultSchema } from '../../findings/kept/result.ts';
 import { availabilitySchema } from '../../store/availability.ts';
 import { doubtSchema } from '../../store/doubt-schema.ts';
 import { reachedSchema } from '../../store/reached.ts';
-import { skippedFaultSchema } from '../../store/run-record.ts';
+import { companionResultSchema, skippedFaultSchema } from '../../store/run-record.ts';
 import { crashRunSchema, searchRecordSchema } from '../../store/search-record.ts';
 import { readRecord, writeRecord } from './record-file.ts';
 
@@ -71,6 +71,10 @@ const campaignRun = z.object({
     .exactOptional(),
   /** Of an undecided run, after accepted findings were applied. */
   doubts: z.array(doubtSchema).exactOptional(),
+  /** The workloads that shared its cluster, except those with an entry of their own. See `judgedWorkloads`. */
+  companions: z.array(companionResultSchema).exactOptional(),
+  /** It shared the cluster of another entry in the same place, which has the counts of the faults. */
+  isCompanion: z.literal(true).exactOptional(),
   /** A trial that measured the system, and found something. It was not planned. */
   isTrial: z.literal(true).exactOptional(),
   /** See `RunDot`. */

@@ -1,9 +1,11 @@
 /** The table of workloads against kinds of fault on a campaign's page. */
+
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
 import { faultKinds } from '../../../nemesis/faults/catalogue.ts';
 import type { CoverageCell, CoverageTable } from '../../report/overview/updates.ts';
 import type { CampaignRecord, CampaignRun, CampaignScope } from '../record/record.ts';
+import { judgedWorkloads } from '../record/workloads.ts';
 import { isDecided } from './totals.ts';
 
 /** These have a column even if no run had them. */
@@ -14,7 +16,9 @@ const maxLinkedRuns = 8;
 
 /** One table for each system. */
 export const coverageOf = ({ runs, scope }: CampaignRecord): CoverageTable[] =>
-  [...Map.groupBy(runs, ({ system }) => system)].map(([system, own]) => tableOf(system, own, scope));
+  [...Map.groupBy(judgedWorkloads({ runs }), ({ system }) => system)].map(([system, own]) =>
+    tableOf(system, own, scope),
+  );
 
 /** The faults that the run injected. For a run without counts, those that it was to inject. */
 function faultsOf({ reached, nemesis, skippedFaults = [] }: CampaignRun): string[] {

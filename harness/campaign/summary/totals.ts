@@ -1,6 +1,8 @@
 /** What the runs of a campaign checked and injected, in total. An undecided run proves nothing, so it does not count. */
+
 import { count, counted } from '../../support/format.ts';
 import type { CampaignRun } from '../record/record.ts';
+import { judgedWorkloads } from '../record/workloads.ts';
 
 export const isDecided = ({ verdict }: CampaignRun): boolean => verdict === 'pass' || verdict === 'violation';
 
@@ -13,7 +15,7 @@ function sums(entries: readonly (readonly [name: string, number: number])[]): Ma
 
 /** `linearizability on 1,200 operations`, and then `no lost writes on 800`. */
 export function checkedIn(runs: readonly CampaignRun[]): string[] {
-  const decided = runs.filter(isDecided);
+  const decided = judgedWorkloads({ runs }).filter(isDecided);
   const totals = sums(
     decided.flatMap(({ checked }) => checked?.guarantees.map((name) => [name, checked.operations] as const) ?? []),
   );

@@ -1,9 +1,11 @@
 /** What a campaign has not tested, and how to test it. */
+
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
 import type { SkippedFault } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import type { CampaignRecord } from '../record/record.ts';
+import { judgedWorkloads } from '../record/workloads.ts';
 import { unreachedIn } from './reached.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
 import { injectionsIn, isDecided } from './totals.ts';
@@ -60,7 +62,7 @@ function unrequestedFaults(record: CampaignRecord): Untested[] {
 function undrawnPairs(record: CampaignRecord): Untested[] {
   if (isPart(record)) return [];
   const gaps = Object.entries(record.scope?.allowed ?? {}).flatMap(([workload, faults]) => {
-    const own = record.runs.filter((run) => run.workload === workload && isDecided(run));
+    const own = judgedWorkloads(record).filter((run) => run.workload === workload && isDecided(run));
     const drawn = new Set(own.flatMap(faultsOf));
     const missing = faults.filter((fault) => !drawn.has(fault));
     if (own.length === 0) return { text: workload, example: workload, pairs: Math.max(1, missing.length) };

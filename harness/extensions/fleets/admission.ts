@@ -14,6 +14,7 @@ import { defined } from '../../support/defined.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
+import { workloadsIn } from '../../workloads/sharing.ts';
 import { codeOf, configCodes, outdated, usesConfig } from './fleet-code.ts';
 import { jobKinds, kindOf } from './job-kinds.ts';
 import { type SealedUnit, withJobSecrets } from './job-secrets.ts';
@@ -37,7 +38,7 @@ const maxItems = 64;
 
 const request = z.strictObject({
   system: name,
-  workload: name,
+  workload: words(400),
   nemesis: words(2000),
   at: z
     .string()
@@ -178,7 +179,7 @@ function requireKnown(unit: WorkUnit, hidden: RunRequest['options']): void {
 function isListed(unit: WorkUnit, option: string, value: string): boolean {
   const { request } = unit;
   const system = systemNamed(request.system, simulatedSecret);
-  const workload = kindOf(unit).remote?.clusterOf ? undefined : workloadNamed(request.workload);
+  const workload = kindOf(unit).remote?.clusterOf ? undefined : workloadNamed(workloadsIn(request.workload)[0]);
   const { values = [] } = system.options[option] ?? workload?.options?.[option] ?? {};
   return values.includes(value) || value.split('..').every((side) => values.includes(side));
 }

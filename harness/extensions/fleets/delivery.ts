@@ -92,11 +92,14 @@ export class Delivery {
     if (finding.kind !== 'run' || finding.run.evidence === undefined) return;
     try {
       const store = mkdtempSync(join(tmpdir(), 'faultline-evidence-'));
-      const run = join(store, finding.run.evidence.id);
-      mkdirSync(run, { recursive: true });
-      for (const { name, gzip } of finding.run.evidence.files)
-        writeFileSync(join(run, name), gunzipSync(Buffer.from(gzip, 'base64')));
-      this.#kept = { store, run };
+      const { evidence } = finding.run;
+      const companions = (evidence.companions ?? []).filter((own) => own !== null);
+      for (const { id, files } of [evidence, ...companions]) {
+        mkdirSync(join(store, id), { recursive: true });
+        for (const { name, gzip } of files)
+          writeFileSync(join(store, id, name), gunzipSync(Buffer.from(gzip, 'base64')));
+      }
+      this.#kept = { store, run: companions.length > 0 ? store : join(store, evidence.id) };
       // Now, because a worker that is killed reports nothing.
       this.#report('is on its way to the submitter');
     } catch (error) {

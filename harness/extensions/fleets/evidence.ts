@@ -14,23 +14,31 @@ import { requireNoPaths } from '../../run/jobs/untrusted.ts';
 import { doubtSchema } from '../../store/doubt-schema.ts';
 import { markLatest } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
-import { parseRunRecord, type RunRecord, serialise } from '../../store/run-record.ts';
-import { endOf } from '../../store/run-summary.ts';
+import { companionResultSchema, parseRunRecord, type RunRecord, serialise } from '../../store/run-record.ts';
+import { decisiveRun, endOf, type RunSummary } from '../../store/run-summary.ts';
 import { parseSchedule } from '../../store/schedule-file.ts';
 import { trialResultSchema } from '../../store/trial-result.ts';
 import { defined } from '../../support/defined.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { maxEvidence, packedFiles, packFiles, unpackFiles } from './evidence-files.ts';
+import { workloadsIn } from '../../workloads/sharing.ts';
+import { maxEvidence, packedFiles, packFiles, type Size, unpackFiles } from './evidence-files.ts';
 import { kindOf } from './job-kinds.ts';
 
-const evidenceSchema = packedFiles.extend({
+const runEvidence = packedFiles.extend({
   /** The run's directory within a store. Its group has two dashes, so it is not `latest` or `campaigns`. */
   id: z
     .string()
     .max(255)
     .regex(/^(?=[^/]*-[^/]*-)\w[\w.+,=-]*\/\d{8}T\d{6}\.\d{3}Z-\d+(-\d+)?$/),
+});
+
+const maxCompanions = 64;
+
+/** `companions` has the directories of `RunSummary.companionRuns`, in their order. */
+const evidenceSchema = runEvidence.extend({
+  companions: z.array(runEvidence.nullable()).max(maxCompanions).exactOptional(),
 });
 
 export type Evidence = z.infer<typeof evidenceSchema>;
@@ -44,15 +52,19 @@ export interface PackedRun {
 
 /** The fields that a campaign reads. */
 const timing = z.object({ startedAt: z.iso.datetime(), wallMs: z.number().nonnegative() });
+const verdictFields = z.object({
+  verdict: z.enum(['pass', 'violation', 'undecided']),
+  why: z.string(),
+  infrastructureError: z.string().optional(),
+  doubts: z.array(doubtSchema).optional(),
+});
 const resultSchema = timing.extend({
   result: z.discriminatedUnion('kind', [
     z.object({
       kind: z.literal('summary'),
-      summary: z.object({
-        verdict: z.enum(['pass', 'violation', 'undecided']),
-        why: z.string(),
-        infrastructureError: z.string().optional(),
-        doubts: z.array(doubtSchema).optional(),
+      summary: verdictFields.extend({
+        companions: z.array(companionResultSchema).optional(),
+        companionRuns: z.array(verdictFields).max(maxCompanions).optional(),
         trial: trialResultSchema.optional(),
       }),
     }),
@@ -71,13 +83,23 @@ export async function packRun(given: RunResult, store: string, limit = maxEviden
   const summary = summaryIn(given);
   const directory = summary?.dir ?? (await onlyRunIn(store));
   if (directory === undefined || !existsSync(directory)) return { result };
-  const isPass = summary !== undefined && endOf(summary) === 'pass';
-  const packed = await packFiles(directory, isPass, limit).catch((error: unknown) => {
-    // An error would make this a failed attempt, and the next one may pass.
-    if (summary?.verdict !== 'violation') throw error;
-  });
-  if (packed?.files[0]?.name !== files.run) return { result };
-  return { result, evidence: { id: relative(resolve(store), directory).split(sep).join('/'), ...packed } };
+  const { companionRuns = [] } = summary ?? {};
+  const shares = 1 + companionRuns.length;
+  const share = { compressed: Math.floor(limit.compressed / shares), plain: Math.floor(limit.plain / shares) };
+  const hasViolation = summary !== undefined && decisiveRun(summary).verdict === 'violation';
+  async function pack(from: string, own: RunSummary | undefined): Promise<Evidence | null> {
+    const packed = await packFiles(from, own !== undefined && endOf(own) === 'pass', share).catch((error: unknown) => {
+      // An error would make this a failed attempt, and the next one may pass.
+      if (!hasViolation) throw error;
+    });
+    return packed?.files[0]?.name === files.run
+      ? { id: relative(resolve(store), from).split(sep).join('/'), ...packed }
+      : null;
+  }
+  const evidence = await pack(directory, summary);
+  if (evidence === null) return { result };
+  const companions = await Promise.all(companionRuns.map((own) => pack(own.dir, own)));
+  return { result, evidence: { ...evidence, ...(companions.length > 0 && { companions }) } };
 }
 
 /** Like `packRun`, for a job of any kind. */
@@ -122,21 +144,31 @@ export async function unpackRun(
       return (await remote.receive(result, contents ?? new Map(), store)) as JobResult;
     }
     resultSchema.parse(result);
-    let dir = resolve(store);
-    if (evidence !== undefined) {
-      const checked = evidenceSchema.parse(evidence);
-      dir = await storeRun(dir, checked, await unpackFiles(checked, limit));
-    }
+    const checked = evidence && evidenceSchema.parse(evidence);
+    const place = await receive(checked, store, limit);
     const summary = summaryIn(result);
     if (summary === undefined) return result;
-    const report = evidence !== undefined && existsSync(join(dir, files.report)) ? join(dir, files.report) : '';
-    return { ...result, result: { kind: 'summary', summary: { ...summary, dir, report } } } as RunResult;
+    const companionRuns: RunSummary[] = [];
+    for (const [at, { companionRuns: _, ...own }] of (summary.companionRuns ?? []).entries())
+      companionRuns.push({ ...own, ...(await receive(checked?.companions?.[at] ?? undefined, store, limit)) });
+    const local = { ...summary, ...place, ...(summary.companionRuns && { companionRuns }) };
+    return { ...result, result: { kind: 'summary', summary: local } } as RunResult;
   } catch (error) {
     const problem = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
     throw new EnvironmentError(`cannot store a worker's run: ${describeDiskError(error) ?? oneLine(problem)}`, {
       cause: error,
     });
   }
+}
+
+async function receive(
+  evidence: Evidence | undefined,
+  store: string,
+  limit: Size,
+): Promise<Pick<RunSummary, 'dir' | 'report'>> {
+  if (evidence === undefined) return { dir: resolve(store), report: '' };
+  const dir = await storeRun(resolve(store), evidence, await unpackFiles(evidence, limit));
+  return { dir, report: existsSync(join(dir, files.report)) ? join(dir, files.report) : '' };
 }
 
 /** Two workers may start the same seed in the same millisecond, so only an equal record means the same run. */
@@ -167,7 +199,10 @@ function localRecord(contents: Map<string, Buffer>): RunRecord {
   const stored = contents.get(files.schedule);
   const schedule = stored && parseSchedule(stored.toString());
   if (schedule !== undefined && 'schedule' in schedule) requireNoPaths(schedule.schedule.request);
-  const names: Record<string, string> = { '--system': run.system, '--workload': run.workload };
+  // No workload of such a list is a path.
+  const given = run.command[run.command.indexOf('--workload') + 1] ?? '';
+  const isShared = workloadsIn(given).length > 1;
+  const names: Record<string, string> = { '--system': run.system, '--workload': isShared ? given : run.workload };
   const flags = run.command.flatMap((word, at) =>
     at % 2 === 1 && runFlag.test(word) ? [word, names[word] ?? run.command[at + 1] ?? ''] : [],
   );

@@ -2,7 +2,9 @@
  * Finds out what repeats a violation best: a replay, a recipe, or the original run. It runs one at a time, and always the
  * one with the most failures per second, counting a guess that fades with its time.
  */
+
 import { walkIn } from '../../../nemesis/fault-list.ts';
+import { companionsIn, withCompanions } from '../../run/companions/plans.ts';
 import { isValidRequest, type RunRequest } from '../../run/plan.ts';
 import { isSchedule, type Repeatable, recipesOf } from '../../run/recipe.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
@@ -21,6 +23,20 @@ export interface Method {
   /** The share of its runs that are expected to fail. */
   readonly guess: number;
 }
+
+/** A method with companions is tried after about three misses without them. */
+const guessWithCompanions = 0.25;
+
+/** Each method without the companions of its run, and then with them. */
+export const aloneFirst = (methods: readonly Method[]): Method[] =>
+  methods.flatMap((method) =>
+    companionsIn(method.subject.request).length === 0
+      ? method
+      : [
+          { ...method, subject: withCompanions(method.subject) },
+          { ...method, guess: guessWithCompanions * method.guess },
+        ],
+  );
 
 /** `original` is the request of the run before it stopped early. */
 export function methodsOf(schedule: Schedule, original: RunRequest, momentsMs: readonly number[]): Method[] {

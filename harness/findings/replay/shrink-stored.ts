@@ -6,6 +6,7 @@ import { formatStory, withAllFaults } from '../../diagnosis/story.ts';
 import { readRunHistory } from '../../report/read-run-history.ts';
 import { writeReport } from '../../report/write-report.ts';
 import { replayCommand } from '../../run/attempts/attempt.ts';
+import { companionsIn, withCompanions } from '../../run/companions/plans.ts';
 import { isSchedule } from '../../run/recipe.ts';
 import { publish } from '../../run/stored-run.ts';
 import type { StoryLine } from '../../store/diagnosis.ts';
@@ -22,7 +23,15 @@ import { defined } from '../../support/defined.ts';
 import { shellCommand } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import type { CheckedRun } from './attempts.ts';
-import { type Choice, chooseMethod, type MethodName, methodsOf, type Tried } from './choose-method.ts';
+import {
+  aloneFirst,
+  type Choice,
+  chooseMethod,
+  type Method,
+  type MethodName,
+  methodsOf,
+  type Tried,
+} from './choose-method.ts';
 import { momentsOf } from './moments.ts';
 import type { SearchResult } from './reduce.ts';
 import { recurrenceIn } from './same-violation.ts';
@@ -73,12 +82,24 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
     momentsMs: momentsOf(run.failure, run.schedule, run.loadNs),
     endMs: monotonicMs() + limitMs - Math.min(maxClosingMs, limitMs / 20),
   };
-  // Each replay of a suspect waits for the system in vain, which leaves no time for a comparison.
-  const choice = isSuspectKind(run.failure.kind) ? undefined : await choose(work);
+  const { schedule } = work.run;
+  // Each replay of a suspect waits for the system in vain, which leaves no time to compare it with a recipe.
+  const candidates = aloneFirst(
+    isSuspectKind(run.failure.kind)
+      ? [{ name: 'replay', subject: schedule, guess: 1 }]
+      : methodsOf(schedule, { ...schedule.request, ...run.requested }, work.momentsMs),
+  );
+  const choice =
+    isSuspectKind(run.failure.kind) && candidates.length === 1 ? undefined : await choose(work, candidates);
   const chosen = choice?.chosen;
   let result: Result | undefined;
   if (chosen !== undefined && !isSchedule(chosen.subject)) result = await shrinkRecipe(work, chosen);
-  else if (chosen !== undefined || choice === undefined) result = await shrinkSchedule(work, chosen);
+  else if (chosen !== undefined || choice === undefined) {
+    const isAlone =
+      companionsIn(chosen?.subject.request ?? schedule.request).length < companionsIn(schedule.request).length;
+    const start = isAlone ? withCompanions(schedule) : schedule;
+    result = await shrinkSchedule({ ...work, run: { ...work.run, schedule: start } }, chosen);
+  }
 
   const { search, run: example, ...measured } = result ?? {};
   const error = search?.error ?? choice?.error;
@@ -100,9 +121,9 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   return example === undefined ? outcome : withExample({ ...outcome, ...measured }, example, work);
 }
 
-function choose(work: Work): Promise<Choice> {
-  const { run, replayer, sought, momentsMs, endMs, limitMs, signal, progress } = work;
-  return chooseMethod(methodsOf(run.schedule, { ...run.schedule.request, ...run.requested }, momentsMs), {
+function choose(work: Work, methods: readonly Method[]): Promise<Choice> {
+  const { replayer, sought, endMs, limitMs, signal, progress } = work;
+  return chooseMethod(methods, {
     replayer,
     sought,
     signal: until(endMs, signal),

@@ -1,12 +1,20 @@
 /** Facts about a run that are shared by the terminal summary and the header of the report. */
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
-import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
+import type { CompanionResult, RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { count, counted } from '../../support/format.ts';
 import type { Counts } from './operations.ts';
 
 /** `w=1`, `reads=local`. */
 export const formatOptions = ({ options }: RunRecord): string[] =>
   Object.entries(options).map(([name, value]) => `${name}=${value}`);
+
+/** `set, counter (pass); bank (violation)`. */
+export function describeWorkloads(results: readonly Pick<CompanionResult, 'workload' | 'verdict'>[]): string {
+  const verdicts = [...new Set(results.map(({ verdict }) => verdict))];
+  const namesWith = (verdict: string): string[] =>
+    results.flatMap((one) => (one.verdict === verdict ? one.workload : []));
+  return verdicts.map((verdict) => `${namesWith(verdict).join(', ')} (${verdict})`).join('; ');
+}
 
 /** `272 of 1,262 operations succeeded`. */
 export function describeSuccesses(counts: Counts): string {

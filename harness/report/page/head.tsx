@@ -4,7 +4,7 @@ import { isSuspect } from '../../store/doubts.ts';
 import type { UnusualResponse, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import { recordOf } from '../data/fields.ts';
-import { checkersOf, describeSuccesses } from '../data/header.ts';
+import { checkersOf, describeSuccesses, describeWorkloads } from '../data/header.ts';
 import type { Report } from '../data/report.ts';
 import { undecidedReasonsOf } from '../data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from '../data/unusual-responses.ts';
@@ -38,6 +38,9 @@ export function Head({ report }: { readonly report: Report }) {
             {levels}
           </p>
         ))}
+        {report.run?.companions !== undefined && (
+          <p class="sentence">{`In the same cluster: ${describeWorkloads(report.run.companions)}.`}</p>
+        )}
         {overload !== undefined && <p class="sentence problems">{`Warning: ${overload.what}. ${overload.advice}`}</p>}
         {diagnosis !== undefined && <Buttons report={report} diagnosis={diagnosis} />}
         {kind === 'undecided' && <UndecidedDetails report={report} />}

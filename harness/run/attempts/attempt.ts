@@ -1,4 +1,5 @@
 /** An attempt connects one run to this machine: its directory, the terminal and the clocks. A stored run may take several. */
+
 import { readdir } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { configPath } from '../../config/in-use.ts';
@@ -17,11 +18,12 @@ import { monotonicMs, now, watchLoopLag } from '../../support/host.ts';
 import { removeTree } from '../../support/locked-files.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { faultlineVersion } from '../../support/version.ts';
-import { checkLimits, outcomeOf, type RunOutcome, type UncheckedRun } from '../check-run.ts';
-import type { Instrument, InstrumentedRun } from '../control/instruments.ts';
-import { type Confirmation, confirmationOf } from '../control/normal-speed.ts';
+import { workloadsIn } from '../../workloads/sharing.ts';
+import type { UncheckedRun } from '../check-run.ts';
+import { companionPlans } from '../companions/plans.ts';
+import { companionHistoryIn } from '../companions/store.ts';
 import type { Driver } from '../driver.ts';
-import { watchForViolation } from '../follow/violation-watch.ts';
+import { type WatchRequest, watchForViolation } from '../follow/violation-watch.ts';
 import { hostGauges } from '../observe/host-gauges.ts';
 import { TestedPrograms } from '../observe/tested-programs.ts';
 import { driverFor, observersFor } from '../participants.ts';
@@ -31,7 +33,7 @@ import { HistoryFile } from '../recording/history-file.ts';
 import { runUnchecked } from '../run.ts';
 import type { RunOptions } from '../run-state.ts';
 import { ViolationRecorder } from '../violation/violation-recorder.ts';
-import { checkInterruptibly } from './interruptible-check.ts';
+import { conclude, type FindBlame, type Outcome } from './conclude.ts';
 import { RunProgress } from './run-progress.ts';
 import { Waits } from './waits.ts';
 
@@ -52,18 +54,11 @@ export interface Attempt extends Pick<RunOptions, 'earlierLoop' | 'tracedCalls'>
   readonly isControl?: true;
   /** Leaves `publish` to the caller. */
   readonly isProvisional?: true;
+  /** Otherwise they are only background load. */
+  readonly checksCompanions?: boolean;
   readonly notes?: readonly string[];
   readonly waits?: Waits;
 }
-
-export interface Outcome extends RunOutcome {
-  readonly confirmation?: Confirmation | undefined;
-  /** The instrument that has caused the run's finding. */
-  readonly blamed?: Instrument;
-}
-
-/** Resolves to the instrument that has caused the run's finding, if any. */
-type FindBlame = (run: InstrumentedRun) => Promise<{ instrument: Instrument; what: string } | undefined>;
 
 /** Empties the directory first, since only the last attempt is stored. A write error stops the run, which is still checked. */
 export async function attemptRun(directory: string, given: Attempt, findBlame?: FindBlame): Promise<Outcome> {
@@ -71,12 +66,16 @@ export async function attemptRun(directory: string, given: Attempt, findBlame?: 
   const driver = given.driver ?? (await driverFor(plan, given.schedule));
   for (const name of await readdir(directory)) removeTree(join(directory, name));
   const full = new AbortController();
-  const history = new HistoryFile(join(directory, files.history), (error) =>
-    full.abort(describeDiskErrorOfRun(error, store) ?? `store: ${String(error)}`),
+  const open = (path: string): HistoryFile =>
+    new HistoryFile(path, (error) => full.abort(describeDiskErrorOfRun(error, store) ?? `store: ${String(error)}`));
+  const history = open(join(directory, files.history));
+  const companions = given.checksCompanions ? companionPlans(plan) : [];
+  const histories = new Map(
+    companions.map(({ workload: { name } }) => [name, open(companionHistoryIn(directory, name))]),
   );
   const work = { waits: new Waits(monotonicMs), ...given, signal: AbortSignal.any([given.signal, full.signal]) };
   const progress = work.quiet ? undefined : new RunProgress(plan, directory, process.stderr, work.waits);
-  const watch = work.stopOnViolation ? watchHistory(directory, work, progress) : undefined;
+  const watch = work.stopOnViolation ? watchHistories(directory, work, companions, progress) : undefined;
   const ended = new AbortController();
   try {
     const origin = await originOf(directory, work);
@@ -99,6 +98,7 @@ export async function attemptRun(directory: string, given: Attempt, findBlame?: 
       origin,
       environment,
       history,
+      companionHistories: given.checksCompanions ? histories : undefined,
       violationRecorder,
       redactor,
       programs: () => programs.list,
@@ -135,10 +135,16 @@ export async function attemptRun(directory: string, given: Attempt, findBlame?: 
       return Promise.allSettled([pendingWrite]);
     });
     programs.checkAtEnd();
-    const outcome = await conclude(withNotes(stopped, [...(work.notes ?? []), ...programs.warnings]), work, findBlame);
+    const outcome = await conclude(withNotes(stopped, [...(work.notes ?? []), ...programs.warnings]), {
+      plan,
+      tracedCalls: callsOfFaults(work),
+      findBlame,
+      newDirectory: (own) => newDirectory(store, own),
+      signal: work.signal,
+    });
     return full.signal.aborted ? { ...outcome, infrastructureError: String(full.signal.reason) } : outcome;
   } finally {
-    history.close();
+    for (const one of [history, ...histories.values()]) one.close();
     await watch?.end();
   }
 }
@@ -157,10 +163,23 @@ async function originOf(directory: string, { campaign, schedule, driver }: Attem
   };
 }
 
-function watchHistory(directory: string, { plan, isControl }: Attempt, progress: RunProgress | undefined) {
-  const { request, isolation, system } = plan;
-  const path = join(directory, files.history);
-  const watch = watchForViolation({ path, workload: request.workload, isolation, reads: system.reads }, (why) => {
+function watchHistories(
+  directory: string,
+  { plan, isControl }: Attempt,
+  companions: readonly RunPlan[],
+  progress: RunProgress | undefined,
+) {
+  const requestOf = ({ request, isolation, system }: RunPlan, path: string): WatchRequest => ({
+    path,
+    workload: workloadsIn(request.workload)[0],
+    isolation,
+    reads: system.reads,
+  });
+  const requests = [
+    requestOf(plan, join(directory, files.history)),
+    ...companions.map((own) => requestOf(own, companionHistoryIn(directory, own.workload.name))),
+  ];
+  const watch = watchForViolation(requests, (why) => {
     const line = `--stop-on-violation: no longer checked during the run (${why}); checked at the end`;
     if (progress !== undefined) progress.print(line);
     else if (!isControl) warn(line);
@@ -172,37 +191,6 @@ function watchHistory(directory: string, { plan, isControl }: Attempt, progress:
 function withNotes({ observations, ...run }: UncheckedRun, texts: readonly string[]): UncheckedRun {
   const notes = [...observations.notes, ...texts.map((text) => ({ text }))];
   return { ...run, observations: { ...observations, notes } };
-}
-
-/** Checks the run, and keeps the evidence of a violation unless an instrument has caused it. */
-async function conclude(unchecked: UncheckedRun, work: Attempt, findBlame: FindBlame | undefined): Promise<Outcome> {
-  const { state, observations } = unchecked;
-  const { driver, runDirectory, violationRecorder, plan: used } = state.options;
-  async function check(run: UncheckedRun): Promise<RunOutcome> {
-    using _ = work.waits?.block('the checkers', checkLimits.timeMs);
-    return await checkInterruptibly(() => outcomeOf(run), work.signal);
-  }
-  const outcome = await check(unchecked);
-  const instrumented = { ...outcome, plan: work.plan, network: state.network, tracedCalls: callsOfFaults(work) };
-  // A script's finding has a known cause.
-  const blame = state.isVirtualTime || driver.isScripted ? undefined : await findBlame?.(instrumented);
-  if (blame !== undefined) {
-    const incidents = [...observations.incidents, { kind: 'distortion' as const, what: blame.what }];
-    return {
-      ...(await check({ ...unchecked, observations: { ...observations, incidents } })),
-      blamed: blame.instrument,
-    };
-  }
-  try {
-    if (outcome.verdict.verdict === 'violation')
-      await violationRecorder?.store(runDirectory, used.system, outcome.verdict);
-    return driver.replayed === undefined ? { ...outcome, confirmation: confirmationOf(unchecked, outcome) } : outcome;
-  } catch (error) {
-    // A full disk must not hide the verdict.
-    const infrastructureError = outcome.infrastructureError ?? describeDiskErrorOfRun(error, work.store);
-    if (infrastructureError === undefined) throw error;
-    return { ...outcome, infrastructureError };
-  }
 }
 
 async function journalOf(

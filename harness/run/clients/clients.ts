@@ -66,6 +66,8 @@ export type OperationWrapper = (
 
 export interface ClientsOptions {
   readonly plan: RunPlan;
+  /** The name of a companion, which separates its request ids and random choices from those of the other workloads. */
+  readonly companion?: string | undefined;
   readonly running: RunningCluster;
   readonly recorder: Recorder;
   readonly redactor: Redactor;
@@ -145,7 +147,7 @@ export class Clients {
       }),
     );
     this.#outsiders = options.running.cluster.membership?.outsiders;
-    this.#newRequestId = requestIdsOf(plan.system, `${plan.seed} ${JSON.stringify(plan.reference)}`);
+    this.#newRequestId = requestIdsOf(plan.system, this.#own(`${plan.seed} ${JSON.stringify(plan.reference)}`));
     const memoryMs = idMemoryMs(plan);
     this.#idMemoryMs = memoryMs;
     if (memoryMs !== undefined)
@@ -190,7 +192,7 @@ export class Clients {
       generator,
       workers: plan.concurrency,
       time,
-      random: randomFrom(plan.seed, phase),
+      random: randomFrom(plan.seed, this.#own(phase)),
       perform: wrap
         ? (worker, process, operation) =>
             wrap(operation, (recorded) => this.#perform(worker, process, operation, recorded))
@@ -347,6 +349,11 @@ export class Clients {
 
   async close(): Promise<void> {
     await Promise.all([...this.#slots.values()].map((slot) => slot.close()));
+  }
+
+  #own(label: string): string {
+    const { companion } = this.#options;
+    return companion === undefined ? label : `${label} ${companion}`;
   }
 
   /** Assigns the node that the operation is sent to first. */

@@ -31,6 +31,7 @@ export const generatedDriver = (): Driver => ({
       limitMs: timeLimitMs,
       maxExtensionMs: faults.length > 0 || makeUpMsOf(state) > 0 ? maxExtensionMs : undefined,
       operations: (endNs) => generatedOperations(state, endNs, varied),
+      varied,
       faults: (control) => injectFaults(state, control, varied),
     });
   },

@@ -103,6 +103,10 @@ export function injectFaults(
         [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);
       return () => unserved().size === 0 || (clients.failuresSinceWatch >= minOkDuringFault && isEveryKindTried());
     },
+    watchCompanions: () => {
+      const watches = state.companions.map(({ activeClients }) => activeClients.watch(minOkDuringFault));
+      return () => watches.every((unserved) => unserved().size === 0);
+    },
     faults,
     schedule: turns,
     random: randomFrom(plan.seed, 'nemesis'),

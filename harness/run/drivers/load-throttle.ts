@@ -30,18 +30,18 @@ export class LoadThrottle {
     this.#lowestRate = Math.min(this.#lowestRate, this.#rate);
   }
 
-  /** Operations that are meant to start together still do. */
-  limit(inner: Generator, dueNs = 0, isPaired = false): Generator {
+  /** Operations that are meant to start together still do. A companion has a `share` of the rate. */
+  limit(inner: Generator, share = 1, dueNs = 0, isPaired = false): Generator {
     const generator: Generator = {
       next: (context) => {
         if (context.nowNs < dueNs && !isPaired) return { kind: 'wait', untilNs: dueNs, rest: generator };
         const next = inner.next(context);
         if (next.kind === 'done') return next;
-        if (next.kind === 'wait') return { ...next, rest: this.limit(next.rest, dueNs) };
-        const gapNs = this.#rate < this.#fullRate ? nsPerSecond / this.#rate : 0;
-        return { ...next, rest: this.limit(next.rest, Math.max(dueNs, context.nowNs) + gapNs, next.isPaired) };
+        if (next.kind === 'wait') return { ...next, rest: this.limit(next.rest, share, dueNs) };
+        const gapNs = this.#rate < this.#fullRate ? nsPerSecond / (share * this.#rate) : 0;
+        return { ...next, rest: this.limit(next.rest, share, Math.max(dueNs, context.nowNs) + gapNs, next.isPaired) };
       },
-      update: (completed) => this.limit(inner.update(completed), dueNs, isPaired),
+      update: (completed) => this.limit(inner.update(completed), share, dueNs, isPaired),
     };
     return generator;
   }

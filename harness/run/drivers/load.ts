@@ -8,6 +8,7 @@ import type { ExitUnderFault } from '../../store/observations.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { followed } from '../../workloads/generator/combinators.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
+import { companionLoads } from '../companions/phases.ts';
 import { abortAtLogError } from '../observe/node-logs.ts';
 import { sampleClocks } from '../observe/sample-clocks.ts';
 import { inspectStatuses, sampleStatuses } from '../observe/sample-statuses.ts';
@@ -19,6 +20,7 @@ import { LoadEnd } from './load-end.ts';
 import { loseMinority, progressLimits, progressLoad } from './lose-minority.ts';
 import { makeUpMsOf } from './missing-evidence.ts';
 import type { ProgressTestResult } from './progress-test.ts';
+import type { VariedLoad } from './varied-load.ts';
 
 /** The operations and faults of a driver. */
 export interface Load {
@@ -30,6 +32,8 @@ export interface Load {
   operations(endNs: number): Generator;
   /** All faults are healed when the promise resolves. */
   faults(control: FaultControl): Promise<NemesisReport>;
+  /** The bursts and idle periods of `operations`, which the companions follow too. */
+  readonly varied?: VariedLoad | undefined;
   /** By how much waits have delayed its end. */
   delayMs?(): number;
 }
@@ -86,7 +90,10 @@ export async function applyLoad(state: RunState, given: Load): Promise<void> {
 
   const operations = given.operations(longestNs);
   const generator = limits ? followed(operations, progressLoad(state, limits, longestNs)) : operations;
-  const load = clients.work('load', state.throttle?.limit(generator) ?? generator, stopLoad);
+  const ownLoad = clients.work('load', state.throttle?.limit(generator) ?? generator, stopLoad);
+  const others = companionLoads(state, longestNs, given.varied, stopLoad);
+  // Without companions, another promise would reorder the events of a simulation.
+  const load: Promise<unknown> = others.length === 0 ? ownLoad : Promise.all([ownLoad, ...others]);
   load.catch(() => clientsFailed.abort()); // heal the faults even if the harness fails
   const injectAndCheck = async (): Promise<ProgressTestResult | undefined> => {
     state.nemesis = await given.faults({ stop: stopFaults, overtime, endLoad: () => decided.abort() });

@@ -21,6 +21,8 @@ export interface FollowFileOptions {
   /** The file is considered complete after it has not grown for this long. */
   readonly idleMs?: number;
   readonly memoryBytes: number;
+  /** The share of the usual CPU time that checking may take. Default: 1. */
+  readonly effort?: number;
   /** Called with each intermediate verdict. */
   readonly onVerdict?: (verdict: Verdict) => void;
 }
@@ -53,7 +55,7 @@ export async function followFile(path: string, options: FollowFileOptions): Prom
 }
 
 async function followUntilEnd(tail: Tail, options: FollowFileOptions): Promise<FollowResult> {
-  const { signal, isOver, idleMs = Number.POSITIVE_INFINITY, onVerdict } = options;
+  const { signal, isOver, idleMs = Number.POSITIVE_INFINITY, effort = 1, onVerdict } = options;
   const startMs = monotonicMs();
   let size = 0;
   let grewAtMs = startMs;
@@ -76,7 +78,7 @@ async function followUntilEnd(tail: Tail, options: FollowFileOptions): Promise<F
       const timeMs = Math.max(minCheckTimeoutMs, maxCpuShare * (nowMs - startMs));
       verdict = checkTail(tail, timeMs, options);
       workMs += monotonicMs() - nowMs;
-      dueAtMs = nowMs + Math.max(checkIntervalMs, (cpuTimeMs() - usedMs) / maxCpuShare);
+      dueAtMs = nowMs + Math.max(checkIntervalMs, (cpuTimeMs() - usedMs) / (effort * maxCpuShare));
       if (verdict.kind === 'violation') return { end: 'violation', verdict, workMs };
       onVerdict?.(verdict);
     }

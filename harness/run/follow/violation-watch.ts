@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { ReadGuarantee } from '../../../system-under-test/contract/system.ts';
 
-/** Input of the worker thread: the history file, and the workload whose checkers apply. */
+/** A history file, and the workload whose checkers apply. */
 export interface WatchRequest {
   readonly path: string;
   /** The workload's name, or the path of its module. */
@@ -21,12 +21,12 @@ export interface ViolationWatch {
 }
 
 /**
- * Follows a run's history in a worker thread, so that checking does not delay the event loop that orders the history.
+ * Follows the histories of a run's workloads, the main one first, in a worker thread, so that checking does not delay the event loop that orders the history.
  * `onError` is called if the thread fails; the run is still checked at its end.
  */
-export function watchForViolation(request: WatchRequest, onError: (why: string) => void): ViolationWatch {
+export function watchForViolation(requests: readonly WatchRequest[], onError: (why: string) => void): ViolationWatch {
   const seen = new AbortController();
-  const thread = new Worker(new URL('./violation-watch-thread.ts', import.meta.url), { workerData: request });
+  const thread = new Worker(new URL('./violation-watch-thread.ts', import.meta.url), { workerData: requests });
   thread.unref();
   thread.on('message', (why: WatchReport) => seen.abort(why));
   thread.on('error', (error) => onError(String(error)));

@@ -1,6 +1,6 @@
 /** The run as a kind of job. */
 import { isSuspect } from '../../store/doubts.ts';
-import { endOf, type RunSummary } from '../../store/run-summary.ts';
+import { decisiveRun, endOf, type RunSummary } from '../../store/run-summary.ts';
 import { type OnWait, RunPool, runInChildProcess } from './child-run.ts';
 import { type JobKind, type Outcome, outcomeOfUnfinished } from './job.ts';
 import type { RunResult, RunUnit } from './run-unit.ts';
@@ -24,7 +24,7 @@ export const runKind = runKindWith();
 function outcomeOf({ result, isWorkerFailure }: RunResult): Outcome {
   if (result.kind === 'trial') return { verdict: 'undecided', headline: '', doubts: [] };
   if (result.kind !== 'summary') return outcomeOfUnfinished(result, isWorkerFailure);
-  const { summary } = result;
+  const summary = decisiveRun(result.summary);
   const { doubts = [], dir: directory, infrastructureError } = summary;
   const headline = headlineOf(summary);
   return { verdict: endOf(summary), headline, doubts, directory, infrastructureError, isWorkerFailure };
@@ -39,7 +39,7 @@ function headlineOf({ verdict, why, diagnosis, infrastructureError, crash }: Run
 /** A violation or a suspect stands even if its run was cut short. Other such runs, and those that their machine failed, are repeated. */
 function isFinished({ result }: RunResult, wasAborted: boolean): boolean {
   if (result.kind !== 'summary') return result.kind === 'trial' && !wasAborted;
-  const { verdict, doubts, infrastructureError } = result.summary;
+  const { verdict, doubts, infrastructureError } = decisiveRun(result.summary);
   if (verdict === 'violation' || doubts?.some(isSuspect)) return true;
   return infrastructureError === undefined && (verdict === 'pass' || !wasAborted);
 }

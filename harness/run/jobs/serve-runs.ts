@@ -4,7 +4,7 @@ import { type Wait, Waits } from '../../run/attempts/waits.ts';
 import { plan } from '../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
 import { runTrial } from '../../run/trial/run-trial.ts';
-import { endOf, type RunSummary, summarise } from '../../store/run-summary.ts';
+import { decisiveRun, endOf, type RunSummary, summarise } from '../../store/run-summary.ts';
 import { readSchedule } from '../../store/schedule-file.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
@@ -55,10 +55,10 @@ export async function serveRuns(): Promise<number> {
     }
     const summary = summarise(await runUnit(unit, store, signal, waits));
     // The parent of a shared process looks for an uncaught error only if it gets no reply. A proven violation counts more.
-    if (isShared && signal.reason === uncaughtErrorReason && summary.verdict !== 'violation') break;
+    if (isShared && signal.reason === uncaughtErrorReason && decisiveRun(summary).verdict !== 'violation') break;
     clearInterval(timer);
     await parent.send(summary);
-    if (!isShared) return exitCodes[endOf(summary)];
+    if (!isShared) return exitCodes[endOf(decisiveRun(summary))];
     // Node writes its cache only at exit, which is too late for the processes that start meanwhile.
     module.flushCompileCache?.();
   }

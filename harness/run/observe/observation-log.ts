@@ -12,10 +12,10 @@ export const maxProcessEvents = 50_000;
 
 /** Collects the observations of a run in progress. It judges none of them. */
 export class ObservationLog {
-  readonly statusLog = new StatusLog();
+  readonly statusLog: StatusLog;
   /** See `Observations.inspected`. */
   inspected: StatusLog | undefined;
-  readonly processes: ProcessEvent[] = [];
+  readonly processes: ProcessEvent[];
   incidents: Incident[] = [];
   readonly notes: RunNote[] = [];
   /** Only in real time. */
@@ -24,6 +24,12 @@ export class ObservationLog {
   minorityTest: MinorityTest | undefined;
   recoveredNs: number | undefined;
   convergenceMs: number | undefined;
+
+  /** A companion shares the logs of the nodes with the `main` workload. */
+  constructor(main?: ObservationLog) {
+    this.statusLog = main?.statusLog ?? new StatusLog();
+    this.processes = main?.processes ?? [];
+  }
 
   /** Does nothing if `what` is undefined. */
   report(kind: Exclude<Incident['kind'], 'slow-recovery' | 'missed-fault'>, what: string | undefined): void {

@@ -1,5 +1,6 @@
 import { unreadAssertionsOf } from '../../environments/cluster/assertions/sdk-use.ts';
 import type { Guarantees, Observations } from '../../store/observations.ts';
+import { count } from '../../support/format.ts';
 import { requirementOf } from '../availability/needs.ts';
 import { idMemoryMs } from '../clients/repeated-requests.ts';
 import { hasFixedLoad } from '../driver.ts';
@@ -75,9 +76,15 @@ function collectReports(state: RunState): void {
   observations.report('unrecorded-call', seen['unrecorded-call']);
   const unread = running?.assertions ? running.assertions().loss : unreadAssertionsOf(state.options.plan.system);
   observations.report('unread-assertions', running && unread && `${unread} (remedy: ${toAllowUnread})`);
-  observations.note(clockSkewNotes(state), ['violation']);
+  observations.note([...paddingNotes(state), ...clockSkewNotes(state)], ['violation']);
   observations.note([...shortTimeoutNotes(state), ...networkNotes(state)]);
   driver.report?.(state);
+}
+
+function paddingNotes({ options, clients }: RunState): string[] {
+  const { valueBytes } = options.plan.workload;
+  if (valueBytes === undefined || clients === undefined) return [];
+  return [`each value was sent as a string of up to ${count(valueBytes)} bytes, and is shown as its number`];
 }
 
 /** Clients that give up early would make a correct system seem to stall. */

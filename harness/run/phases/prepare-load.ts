@@ -1,11 +1,12 @@
 /** The steps between a ready cluster and its load: the set-up, the clients, and the recording of the schedule. */
+
 import type { Statuses } from '../../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../../system-under-test/contract/topology.ts';
 import { ScheduleRecording } from '../../store/schedule/recording.ts';
-import { count } from '../../support/format.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { rejectNeedOfLeader } from '../availability/needs.ts';
 import { Clients } from '../clients/clients.ts';
+import { addCompanions, checkedCompanions, shareClusterState } from '../companions/phases.ts';
 import { withoutLeader } from '../drivers/select-faults.ts';
 import { findOldData } from '../observe/old-data.ts';
 import { sparesOf } from '../planning/spare-nodes.ts';
@@ -41,30 +42,30 @@ export async function prepareLoad(state: RunState, statuses: Statuses): Promise<
   state.faults = leader === undefined ? withoutLeader(plan, state.possibleFaults) : state.possibleFaults;
   if (state.progressBound !== undefined) watchCpuWaits(state);
   if (running.beginLoad !== undefined) await running.beginLoad(signal);
-  state.clients = clientsOf(state);
-  if (isFreeRun) observations.report('old-data', await findOldData(plan, state.clients, server));
-  const { valueBytes } = plan.workload;
-  if (valueBytes !== undefined)
-    observations.note(
-      [`each value was sent as a string of up to ${count(valueBytes)} bytes, and is shown as its number`],
-      ['violation'],
-    );
+  addCompanions(state);
+  for (const one of [state, ...state.companions]) one.clients = clientsOf(one);
+  const checked = isFreeRun ? [state, ...checkedCompanions(state)] : [];
+  for (const { options, observations, activeClients } of checked)
+    observations.report('old-data', await findOldData(options.plan, activeClients, server));
   state.phase('load');
   state.recording = recordingOf(state, leader);
+  shareClusterState(state);
 }
 
 function clientsOf(state: RunState): Clients {
-  const { plan, driver, observers, environment, signal, violationRecorder } = state.options;
+  const { plan, driver, observers, environment, signal } = state.options;
+  const companion = state.isCompanion ? plan.workload.name : undefined;
   return new Clients({
     plan,
+    companion,
     running: state.running,
     recorder: state.recorder,
     redactor: state.redactor,
     time: environment.time,
     signal,
-    onInvoke: (worker, operation) => state.activeRecording.operation(worker, operation),
+    onInvoke: (worker, operation) => state.activeRecording.operation(worker, operation, companion),
     wrapOperation: observers.find(({ perform }) => perform !== undefined)?.perform,
-    exchangeLog: violationRecorder?.exchanges,
+    exchangeLog: state.exchanges,
     isReplay: driver.replayed !== undefined,
     repeatsDuringLoad: !driver.isScripted,
     hasOwnConditions: minCountsOf(plan) !== undefined,

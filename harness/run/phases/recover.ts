@@ -16,7 +16,8 @@ export async function recover(state: RunState): Promise<void> {
   const { stopsAtCrash, observations, progressBound, nowNs: fromNs } = state;
   const { recoveryTimeout, extensibleTimeout, unserved, started } = state;
   const { environment, plan } = state.options;
-  if (progressBound !== undefined) recoveryTimeout?.beginStrictly(progressBound.withinMs + proofMsOf(plan.workload));
+  const proofMs = Math.max(...[state, ...state.companions].map(({ options }) => proofMsOf(options.plan.workload)));
+  if (progressBound !== undefined) recoveryTimeout?.beginStrictly(progressBound.withinMs + proofMs);
   else if (unserved === undefined) recoveryTimeout?.begin();
   recoveryTimeout?.backdate(Math.max(state.recorder.lastNoteNs, state.activeClients.failingSinceNs) / nsPerMs);
   // The load has ended because its own wait was in vain.

@@ -35,7 +35,8 @@ export async function resumeLoad(state: RunState): Promise<boolean> {
   const { lastNoteNs } = state.recorder;
   serviceLog.explainUntil(lastNoteNs);
   const services = serviceLog.services.filter(({ f }) => workload.operations.includes(f));
-  const lacking = kindsLackingAfterFaults(state);
+  // A companion that lacks evidence does not prolong the run.
+  const lacking = state.isCompanion ? [] : kindsLackingAfterFaults(state);
   const awaited = [...(state.unserved ?? []), ...lacking];
   // The final operations test an outage of all kinds.
   let stalled = services.filter(

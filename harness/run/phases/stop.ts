@@ -1,8 +1,11 @@
 /** The phase in which the nodes stop, after the last operation or after an error. */
+
 import { withAdvice } from '../../environments/cluster/failure-advice.ts';
 import { incidentIn, type LogSearch, type Observations } from '../../store/observations.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { workloadsIn } from '../../workloads/sharing.ts';
 import type { UncheckedRun } from '../check-run.ts';
+import { checkedCompanions, shareClusterState } from '../companions/phases.ts';
 import { observeExits } from '../observe/exits.ts';
 import { observationsOf } from '../observe/observations-of.ts';
 import type { RunState } from '../run-state.ts';
@@ -46,8 +49,16 @@ export async function stop(state: RunState, searchLogs: (() => LogSearch) | unde
 
 export function uncheckedRunOf(state: RunState, stopped: Stopped, warnings: readonly string[]): UncheckedRun {
   state.observations.note([...warnings, ...(state.system?.notes ?? [])]);
-  addAdvice(state);
-  return { state, observations: observationsOf(state, stopped), statements: state.cluster?.statements?.() };
+  if (!state.isCompanion) addAdvice(state);
+  shareClusterState(state);
+  const companions = checkedCompanions(state).map((companion) => {
+    const others = workloadsIn(state.options.plan.request.workload).filter(
+      (name) => name !== companion.options.plan.workload.name,
+    );
+    companion.observations.note([`it shared its cluster with ${others.join(', ')}, whose load differs in a replay`]);
+    return uncheckedRunOf(companion, stopped, []);
+  });
+  return { state, observations: observationsOf(state, stopped), statements: state.cluster?.statements?.(), companions };
 }
 
 /** For nodes that never became ready, or whose tracer has failed. */

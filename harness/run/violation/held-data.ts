@@ -43,6 +43,7 @@ export class HeldData {
   /** The sizes of the nodes that were not copied because of the limit. */
   readonly #tooLarge = new Map<string, number>();
   readonly #problems = new Set<string>();
+  #isKept = false;
   #directory: string | undefined;
 
   constructor(store: string, limitBytes: number, copyTimeoutMs = defaultCopyTimeoutMs) {
@@ -110,6 +111,13 @@ export class HeldData {
   /** Moves each directory that still fits into the run's directory, starting with the nodes in `first`. */
   async keep(runDirectory: string, first: readonly string[]): Promise<KeptData> {
     const directories: KeptData['directories'] = [];
+    if (this.#isKept)
+      return {
+        limitBytes: this.#limitBytes,
+        directories,
+        problem: 'it is with the violation of another workload in the same cluster',
+      };
+    this.#isKept = true;
     let leftBytes = this.#limitBytes;
     for (const node of new Set([...first, ...this.#paths.keys()])) {
       const path = this.#paths.get(node);

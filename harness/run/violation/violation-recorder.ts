@@ -32,11 +32,11 @@ export class ViolationRecorder extends StartLog implements Disposable {
     this.data = new HeldData(store, dataLimitBytes());
   }
 
-  /** `system` is the one that the clients used, which knows the secrets that were saved during the run. */
-  async store(directory: string, system: System, { diagnosis }: VerdictRecord): Promise<void> {
+  /** `system` is the one that the clients used, which knows the secrets that were saved during the run. A companion has its own `log`. */
+  async store(directory: string, system: System, { diagnosis }: VerdictRecord, log = this.exchanges): Promise<void> {
     const secrets = this.redactor;
     const cited = diagnosis === undefined ? [] : citedInIssue(diagnosis).shown;
-    const sent = cited.map((operation) => ({ operation, exchanges: this.exchanges.of(operation) }));
+    const sent = cited.map((operation) => ({ operation, exchanges: log.of(operation) }));
     const starts = this.givenStarts ?? this.starts;
     const hide = ({ operation, exchanges }: (typeof sent)[number]) => ({
       operation,
@@ -50,10 +50,10 @@ export class ViolationRecorder extends StartLog implements Disposable {
     });
     // The first pass learns credentials that may also appear before the place that names them.
     redacted();
-    const { operations, isPartial } = this.exchanges.near(cited, maxRequestsLength);
+    const { operations, isPartial } = log.near(cited, maxRequestsLength);
     if (operations.length > 0)
       await writeRequests(directory, { version: 1, operations: operations.map(hide), isPartial });
-    const { discardedUpTo, isEmpty } = this.exchanges;
+    const { discardedUpTo, isEmpty } = log;
     const npmPackage = await system.processes?.npmPackage?.().catch(() => undefined);
     const involved = sent.flatMap(({ exchanges }) => exchanges.map(({ node }) => node));
     const isOnThisMachine = environmentNamed(this.plan.environment).nodes !== 'containers';

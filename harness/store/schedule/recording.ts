@@ -39,7 +39,8 @@ export class ScheduleRecording {
   readonly leader: string | undefined;
   readonly #nowMs: () => number;
   readonly #actions: Recording;
-  readonly #operations: ScheduledOperation[] = [];
+  /** By companion; those of the main workload have no name. */
+  readonly #operations = new Map<string | undefined, ScheduledOperation[]>();
   #leaders: readonly Leadership[];
   readonly #sightings: Sighting[] | undefined;
   readonly #elections: Election[] = [];
@@ -116,8 +117,24 @@ export class ScheduleRecording {
     return node;
   }
 
-  operation(client: number, operation: Omit<ScheduledOperation, 'atMs' | 'client'>): void {
-    if (!this.#ended) this.#operations.push({ atMs: this.#nowMs(), client, ...operation });
+  operation(client: number, operation: Omit<ScheduledOperation, 'atMs' | 'client'>, companion?: string): void {
+    if (!this.#ended) this.#operationsOf(companion).push({ atMs: this.#nowMs(), client, ...operation });
+  }
+
+  #operationsOf(companion: string | undefined): ScheduledOperation[] {
+    const operations = this.#operations.get(companion) ?? [];
+    this.#operations.set(companion, operations);
+    return operations;
+  }
+
+  /** The same faults, with the request and the operations of a companion. */
+  scheduleOf({ request, workload }: RunPlan): Schedule {
+    const { nemesis, timeLimit } = this.#request;
+    return {
+      ...this.schedule,
+      request: { ...request, nemesis, timeLimit },
+      operations: this.#operationsOf(workload.name),
+    };
   }
 
   /** Records the run time at which all faults had ended. */
@@ -160,7 +177,7 @@ export class ScheduleRecording {
       ...this.#after,
       endedMs,
       actions: this.#sightings === undefined ? actions : withSightedLeaders(actions, this.#sightings),
-      operations: this.#operations,
+      operations: this.#operationsOf(undefined),
     };
   }
 }

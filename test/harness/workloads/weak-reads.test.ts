@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { judge } from '../../../checkers/checker.ts';
 import { readHistory } from '../../../checkers/history/format.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
-import { withGuaranteesOf } from '../../../harness/run/plan.ts';
+import { withGuaranteesOf } from '../../../harness/run/planning/checks.ts';
 import { randomFrom } from '../../../harness/support/random.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { atReads, whyUnsuitable } from '../../../harness/workloads/weak-reads.ts';

@@ -7,6 +7,7 @@ import { systemNamed } from '../../../config/systems.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { workloadNamed } from '../../../workloads/catalogue.ts';
 import { allowedOptions, allowsFault } from '../../../workloads/exclusions.ts';
+import { workloadsIn } from '../../../workloads/sharing.ts';
 import { isValidEvidence, type Score, scoreOf, type Trial } from './score.ts';
 
 /**
@@ -66,7 +67,7 @@ function scenarioIn({ caughtBy }: PlantedBug): string | undefined {
 
 /** The same run without the bug, and without the options and faults under which the correct system may fail too. */
 function controlOf(request: Omit<RunRequest, 'seed'>): Omit<RunRequest, 'seed'> {
-  const context = { system: systemNamed(request.system), workload: workloadNamed(request.workload) };
+  const context = { system: systemNamed(request.system), workload: workloadNamed(workloadsIn(request.workload)[0]) };
   const options = allowedOptions(request.options, context);
   const faults = splitFaults(request.nemesis).filter((fault) =>
     allowsFault(faultNameIn(fault), { ...context, options }),

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dispatchJobs } from '../../../campaign/execution/dispatch.ts';
-import type { FinishedRun } from '../../../campaign/execution/finished-run.ts';
+import { type FinishedRun, runsOfCluster } from '../../../campaign/execution/finished-run.ts';
 import type { Executor } from '../../../run/jobs/job.ts';
 import { summaryIn } from '../../../run/jobs/run-unit.ts';
 import { plan } from '../../../run/plan.ts';
@@ -28,19 +28,23 @@ export const onProcesses =
     return trials;
   };
 
-async function trialOf({ plan: { seed }, wallMs, result }: FinishedRun): Promise<Trial> {
-  const trial = { seed, wallSeconds: wallMs / 1000 };
-  const summary = summaryIn({ result });
-  if (summary === undefined) return { ...trial, catches: [] };
+async function trialOf(run: FinishedRun): Promise<Trial> {
+  const catches = (await Promise.all(runsOfCluster(run).map(catchesIn))).flat();
+  return { seed: run.plan.seed, wallSeconds: run.wallMs / 1000, catches };
+}
+
+async function catchesIn(run: FinishedRun): Promise<Trial['catches']> {
+  const summary = summaryIn(run);
+  if (summary === undefined) return [];
   const { dir, infrastructureError } = summary;
   if (infrastructureError !== undefined) throw new EnvironmentError(infrastructureError); // further runs would count as misses
   const verdict = await readVerdictRecord(dir);
   if (!verdict.ok) throw new Error(`${dir}: ${verdict.problem}`);
-  if (verdict.record.verdict !== 'violation') return { ...trial, catches: [] };
+  if (verdict.record.verdict !== 'violation') return [];
   const history = join(dir, files.history);
   if (!existsSync(history))
     throw new EnvironmentError(
       `${dir}: the run found a violation, but its history was too large to send through the queue, so it cannot be scored; run the scorecard without --queue`,
     );
-  return { ...trial, catches: catchesOf(verdict.record, await readFile(history, 'utf8')) };
+  return catchesOf(verdict.record, await readFile(history, 'utf8'));
 }

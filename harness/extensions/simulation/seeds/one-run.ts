@@ -1,18 +1,22 @@
 import { createHash } from 'node:crypto';
 import { describeExpected } from '../../../diagnosis/expected-violation.ts';
 import type { Crash } from '../../../environments/cluster/environment.ts';
-import { outcomeOf, type RunOutcome } from '../../../run/check-run.ts';
+import { outcomeOf, type RunOutcome, type UncheckedRun } from '../../../run/check-run.ts';
+import { companionsIn } from '../../../run/companions/plans.ts';
+import { companionResult, hasOwnProblem } from '../../../run/companions/results.ts';
 import { driverFor, observersFor } from '../../../run/participants.ts';
 import { plan, type RunRequest } from '../../../run/plan.ts';
 import { HistoryBuffer } from '../../../run/recording/history-buffer.ts';
 import { runUnchecked } from '../../../run/run.ts';
 import { crashesIn } from '../../../run/verdict/crashes.ts';
+import { evidenceOf } from '../../../run/verdict/finding-kinds.ts';
 import { progressChecker } from '../../../run/verdict/witnesses.ts';
 import { StartLog } from '../../../run/violation/start-log.ts';
 import type { Diagnosis } from '../../../store/diagnosis.ts';
-import type { Doubt } from '../../../store/doubts.ts';
+import { type Doubt, isSuspect } from '../../../store/doubts.ts';
 import type { Finding, SkippedFault, VerdictKind } from '../../../store/run-record.ts';
 import type { Schedule } from '../../../store/schedule/schedule.ts';
+import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { monotonicMs } from '../../../support/host.ts';
 import { nsPerSecond } from '../../../support/time.ts';
@@ -28,6 +32,8 @@ export interface SimulatedRun extends RunOutcome, Trace {
   readonly virtualSeconds: number;
   /** How often nodes reached each milestone of the system. Milestones that were never reached are absent. */
   readonly reached: Readonly<Record<string, number>>;
+  /** The outcome and the history are those of a companion, which has the most serious result of the cluster. */
+  readonly isCompanion?: true;
 }
 
 /** The result of one seed. Plain data, because it is sent between threads. */
@@ -97,6 +103,8 @@ async function attemptRun(
   const { environment: create = simulatedEnvironment, schedule, verdictOnly, stopsAtCrash, signal } = options;
   const environment = create();
   const sink = new HistoryBuffer();
+  const checked = schedule === undefined ? companionsIn(request) : [];
+  const companionHistories = new Map(checked.map((name) => [name, new HistoryBuffer()]));
   let clockReads = 0;
   const startLog = new StartLog(plan({ ...request, environment: environment.name }));
   const work = runUnchecked({
@@ -112,6 +120,7 @@ async function attemptRun(
     runDirectory: '',
     storeDirectory: '',
     history: sink,
+    companionHistories: schedule === undefined ? companionHistories : undefined,
     origin: { startedAt: new Date(0), faultline: { version: '0' } },
     // A signal of its own, or the listeners of many runs would pile up on the caller's.
     signal: AbortSignal.any(signal === undefined ? [] : [signal]),
@@ -131,7 +140,36 @@ async function attemptRun(
     crashes: startLog.redactor.record(crashesIn(run.observations)),
     whyShared: environment.whyShared(),
   };
-  return { ...trace, check: () => ({ ...outcomeOf(run), ...trace, events, virtualSeconds, reached }) };
+  return { ...trace, check: () => ({ ...trace, ...decisiveOutcome(run), events, virtualSeconds, reached }) };
+}
+
+/** A violation that clients see comes first, because a scorecard counts only those. */
+function decisiveOutcome(run: UncheckedRun): RunOutcome & Partial<Pick<SimulatedRun, 'history' | 'isCompanion'>> {
+  const main = outcomeOf(run);
+  if (run.companions.length === 0) return main;
+  const own: ReturnType<typeof decisiveOutcome>[] = [];
+  const companions = run.companions.map((companion) => {
+    const outcome = outcomeOf(companion);
+    const isOwn = hasOwnProblem(
+      outcome.verdict,
+      [main, ...own].map(({ verdict }) => verdict),
+    );
+    const { history } = companion.state.options;
+    if (isOwn) own.push({ ...outcome, history: Buffer.from(history.readBack()).toString(), isCompanion: true });
+    return companionResult(outcome, isOwn);
+  });
+  const all = [{ ...main, record: { ...main.record, companions } }, ...own];
+  const violating = (evidence: Catch['evidence']) =>
+    all.find(({ verdict }) =>
+      verdict.findings.some((one) => one.verdict === 'violation' && evidenceOf(one.checker) === evidence),
+    );
+  return (
+    violating('history') ??
+    violating('progress') ??
+    violating('state') ??
+    all.find(({ verdict }) => verdict.doubts.some(isSuspect)) ??
+    defined(all.at(-1), 'a run has a main workload')
+  );
 }
 
 /** False for a reference system, whose runs take a fraction of the time. */
@@ -163,7 +201,7 @@ export async function simulateSeed({ request, repeat }: SeedJob, given: Simulati
   if (report.hasEndlessLoop) return { report }; // it has run twice already
   if (repeat === undefined || (repeat === 'on-violation' && !isViolation)) return { report };
   const second = await uncheckedRun(request, options);
-  const divergence = divergenceOf(first, second);
+  const divergence = divergenceOf(first, first.isCompanion ? second.check() : second);
   if (divergence === undefined)
     return isViolation ? { report, trace: { history: first.history, crashes: first.crashes } } : { report };
   const other = isViolation ? report : summariseRun(request.seed, second.check(), startMs);
@@ -183,6 +221,7 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
   const hasEndedEarly = verdict.coverage.some(({ kind, ok }) => kind === 'completed' && !ok);
   const hasMissedBound = verdict.coverage.some(({ kind, ok }) => kind === 'progress' && !ok);
   const coverage = hasEndedEarly && verdict.verdict === 'violation' ? [] : verdict.coverage;
+  const { companions = [] } = verdict.verdict === 'violation' ? {} : run.record;
   return {
     seed,
     verdict: verdict.verdict,
@@ -191,7 +230,10 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     safety: worstVerdict(safety),
     progress: hasMissedBound ? 'undecided' : worstVerdict(progress),
     ...(verdict.verdict === 'undecided' && { doubts: verdict.doubts }),
-    shown: Object.fromEntries(coverage.map(({ name, ok }) => [name, ok])),
+    shown: Object.fromEntries([
+      ...coverage.map(({ name, ok }) => [name, ok]),
+      ...companions.map((one) => [`${one.workload} passes`, one.verdict === 'pass']),
+    ]),
     events,
     virtualSeconds,
     reached,

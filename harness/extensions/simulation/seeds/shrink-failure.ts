@@ -1,8 +1,10 @@
 import { basicFaultOf } from '../../../../nemesis/actions/basic-fault.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { formatStory } from '../../../diagnosis/story.ts';
+import { variantOf } from '../../../findings/replay/attempts.ts';
 import { recurrenceIn, type Sought } from '../../../findings/replay/same-violation.ts';
 import { type ScheduleSize, type ShrunkRun, sizeOf } from '../../../findings/replay/shrunk-run.ts';
+import { companionsIn, withCompanions } from '../../../run/companions/plans.ts';
 import type { RunRequest } from '../../../run/plan.ts';
 import { crashChecker } from '../../../run/verdict/witnesses.ts';
 import type { OtherFailure } from '../../../store/diagnosis.ts';
@@ -58,7 +60,15 @@ export async function shrinkFailure(
     const failure = sought === undefined ? diagnosis : recurrenceIn({ diagnosis }, sought);
     return sought === undefined || failure?.kind === sought.kind ? failure : undefined;
   };
-  const checker = sought === undefined ? primaryChecker(first.violations) : failureIn(first)?.checker;
+  const checkerIn = (trial: Trial): string | undefined =>
+    sought === undefined ? primaryChecker(trial.violations) : failureIn(trial)?.checker;
+  const checker = checkerIn(first);
+  for (const alone of withoutCompanions(original)) {
+    const shown = checkerIn(await runner.trial(jobOf(alone), new AbortController().signal));
+    if (signal.aborted) return undefined;
+    if (shown !== undefined && shown === (checker ?? shown))
+      return shrinkFailure(alone.request, { ...options, recorded: alone });
+  }
   if (checker === undefined || first.violations.length === 0) return undefined;
   const violationIn = ({ violations }: Trial, name = checker) => violations.find((one) => one.checker === name);
   const kind = options.keepsKind || sought ? failureIn(first)?.kind : undefined;
@@ -112,6 +122,14 @@ export async function shrinkFailure(
     story: formatStory(story),
     digest: last.digest,
   };
+}
+
+const seedsWithoutCompanions = 8;
+
+/** Empty for a run without any. Their absence changes the timing, so several seeds are tried. */
+function withoutCompanions(schedule: Schedule): Schedule[] {
+  if (companionsIn(schedule.request).length === 0) return [];
+  return Array.from({ length: seedsWithoutCompanions }, (_, replay) => variantOf(withCompanions(schedule), replay));
 }
 
 /** Replays the schedule without each kind of fault in turn. */

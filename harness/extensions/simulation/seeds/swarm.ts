@@ -5,7 +5,7 @@ import { managedNodes } from '../../../../system-under-test/contract/topology.ts
 import { contextOf, nemesisOf, type RunSetup } from '../../../campaign/planning/drawn-run.ts';
 import { simulatedSecret, systemNamed } from '../../../config/systems.ts';
 import type { RunRequest } from '../../../run/plan.ts';
-import { isolationWhereChecked } from '../../../run/plan.ts';
+import { isolationWhereChecked } from '../../../run/planning/checks.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { integer, pick, type Random, randomFrom } from '../../../support/random.ts';
 import { knownWorkloads, operationNames, supportedWorkloads, workloads } from '../../../workloads/catalogue.ts';

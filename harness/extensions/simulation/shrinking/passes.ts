@@ -2,8 +2,10 @@
  * Shrinking passes, from coarse to fine. Each pass views a schedule as a sequence of items, any range of which can be
  * removed. Only a run can show whether the result still fails.
  */
+
 import type { Action } from '../../../../nemesis/actions/action.ts';
 import { fewerClients, fewerNodes } from '../../../findings/replay/cluster-size.ts';
+import { companionsIn, withCompanions } from '../../../run/companions/plans.ts';
 import type { Schedule, ScheduledOperation } from '../../../store/schedule/schedule.ts';
 import {
   cutOut,
@@ -15,6 +17,7 @@ import {
   withoutProgressTest,
 } from '../../../store/schedule/times.ts';
 import { workloadNamed } from '../../../workloads/catalogue.ts';
+import { workloadsIn } from '../../../workloads/sharing.ts';
 
 export interface ShrinkPass {
   readonly name: string;
@@ -34,9 +37,15 @@ const progressTest: ShrinkPass = {
   without: withoutProgressTest,
 };
 
+const companions: ShrinkPass = {
+  name: 'companions',
+  size: ({ request }) => companionsIn(request).length,
+  without: (schedule, from, count) => withCompanions(schedule, companionsIn(schedule.request).toSpliced(from, count)),
+};
+
 const final: ShrinkPass = {
   name: 'final operations',
-  size: ({ final, request }) => (final && workloadNamed(request.workload).finalIsLoad ? 1 : 0),
+  size: ({ final, request }) => (final && workloadNamed(workloadsIn(request.workload)[0]).finalIsLoad ? 1 : 0),
   without: (schedule) => ({ ...schedule, final: false }),
 };
 
@@ -139,10 +148,19 @@ const longPauses = pauses('long pauses', shorterPauses);
 export const suffixPasses: readonly ShrinkPass[] = [progressTest, final, end];
 export const prefixPasses: readonly ShrinkPass[] = [beginning];
 
-export const removals: readonly ShrinkPass[] = [beginning, slices(sliceMs), actions, operations, nodes, clients, links];
+export const removals: readonly ShrinkPass[] = [
+  companions,
+  beginning,
+  slices(sliceMs),
+  actions,
+  operations,
+  nodes,
+  clients,
+  links,
+];
 
 /** The passes that remove most per run. */
-export const coarseRemovals: readonly ShrinkPass[] = [progressTest, final, keys, slices(3000)];
+export const coarseRemovals: readonly ShrinkPass[] = [companions, progressTest, final, keys, slices(3000)];
 export const eventRemovals: readonly ShrinkPass[] = [operations, actions];
 export const clusterRemovals: readonly ShrinkPass[] = [longPauses, nodes, allClientsButOne, clients, links];
 

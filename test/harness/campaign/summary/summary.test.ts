@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { guaranteesIn } from '../../../../harness/campaign/record/guarantees.ts';
 import type { CampaignRecord, CampaignRun } from '../../../../harness/campaign/record/record.ts';
 import { coverageOf } from '../../../../harness/campaign/summary/coverage.ts';
 import { notesInCampaign } from '../../../../harness/campaign/summary/notes.ts';
 import { formatCampaign } from '../../../../harness/campaign/summary/summary.ts';
 import { overviewOf } from '../../../../harness/report/overview/overview.ts';
+import { guaranteesIn } from '../../../../harness/run/verdict/guarantees.ts';
 import { faultKinds } from '../../../../nemesis/faults/catalogue.ts';
 import { simulate } from '../../environments/simulation.ts';
 

@@ -1,8 +1,8 @@
 /** What the checkers of a run's history guarantee, in the words of a campaign's summary. */
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
 import { linearizablePrefix } from '../../diagnosis/failures/recheck.ts';
-import { isWitness } from '../../run/verdict/finding-kinds.ts';
 import type { Finding } from '../../store/run-record.ts';
+import { isWitness } from './finding-kinds.ts';
 
 /** The checkers whose names do not say what they guarantee. */
 const guarantees: Readonly<Record<string, string>> = {
