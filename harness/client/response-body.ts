@@ -1,5 +1,6 @@
 /** Decodes the bytes of a response. Different content never yields the same result. */
 
+import { isAscii } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { MIMEType } from 'node:util';
 import zlib from 'node:zlib';
@@ -93,7 +94,9 @@ export function contentOf(bytes: Buffer, headers: Headers): Content {
 
 /** As in the Fetch Standard, the last header counts, and an invalid type or an unknown charset is ignored. */
 function charsetOf(headers: Headers): string {
-  const type = [headers['content-type']].flat().at(-1) ?? 'text/plain';
+  const header = headers['content-type'];
+  const type = (typeof header === 'string' ? header : header?.at(-1)) ?? 'text/plain';
+  if (!/charset=(?!utf-8$)/i.test(type)) return 'utf-8';
   try {
     return normalizeEncoding(new MIMEType(type).params.get('charset') ?? 'utf-8') ?? 'utf-8';
   } catch {
@@ -102,6 +105,7 @@ function charsetOf(headers: Headers): string {
 }
 
 function textOf(bytes: Buffer, charset: string): string | undefined {
+  if (charset === 'utf-8' && isAscii(bytes)) return bytes.toString('latin1');
   try {
     return decoderFor(bytes, { charset }).decode(bytes);
   } catch {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { InputOptions, OutputOptions } from 'rolldown';
+import type { InputOptions, OutputOptions, Plugin } from 'rolldown';
 import { root } from '../support/installation.ts';
 import { codeSplitting } from './chunks.ts';
 import { withBundledPrograms } from './programs.ts';
@@ -13,6 +13,21 @@ const externals = ['bullmq', 'fast-check', 'jiti', 'tinypool', 'vite', 'vitest',
 /** Queues share the user's optional ioredis with BullMQ. Services need no installation, so they get a bundled copy. */
 export const isExternal = (id: string, importer = ''): boolean =>
   externals.includes(id) || id.endsWith('.node') || (id === 'ioredis' && !importer.endsWith('redis/driver.ts'));
+
+const undiciClientId = '\0undici-client';
+
+/** Undici's entry also loads `fetch`, caches, mocks and WebSockets, in every run and every client process. */
+const undiciClient: Plugin = {
+  name: 'undici-client',
+  resolveId: (id, importer) =>
+    id === 'undici' && importer?.startsWith(join(root, 'harness/client/')) ? undiciClientId : undefined,
+  load: (id) =>
+    id === undiciClientId
+      ? `export { default as Client } from 'undici/lib/dispatcher/client.js';
+         export { default as buildConnector } from 'undici/lib/core/connect.js';
+         export { default as errors } from 'undici/lib/core/errors.js';`
+      : undefined,
+};
 
 /** What all bundles of faultline have in common. */
 export const bundlerOptions: InputOptions = {
@@ -29,7 +44,7 @@ export const bundlerOptions: InputOptions = {
       'Object.groupBy': [join(import.meta.dirname, 'group-by.ts'), 'objectGroupBy'],
     },
   },
-  plugins: [{ name: 'programs', transform: (code, file) => withBundledPrograms(code, file) }],
+  plugins: [{ name: 'programs', transform: (code, file) => withBundledPrograms(code, file) }, undiciClient],
 };
 
 /** Names and line breaks stay, for stack traces. */

@@ -9,7 +9,7 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { files } from '../../store/names.ts';
 import type { LogMatch, LogSearch } from '../../store/observations.ts';
 import { diskFailure } from '../../support/disk-errors.ts';
-import { sleep, type Time } from '../../support/time.ts';
+import type { Time } from '../../support/time.ts';
 import { rawPathOf } from './log-capture.ts';
 import { chunksOf, gapMarker, logLimit } from './log-limit.ts';
 
@@ -212,14 +212,13 @@ export function watchLogFiles(
   time: Time,
 ): () => LogSearch {
   const logs = nodes.map((node) => ({ node, path: join(directory, files.nodeLog(node)), sizes: new Growth() }));
-  const stop = new AbortController();
-  const sample = async (): Promise<void> => {
-    for (; !stop.signal.aborted; await sleep(time, sampleEveryMs, stop.signal))
-      for (const { path, sizes } of logs) sizes.record(sizeOf(path) ?? 0, time.nowNs());
+  const sample = (): void => {
+    for (const { path, sizes } of logs) sizes.record(sizeOf(path) ?? 0, time.nowNs());
   };
-  void sample();
+  sample();
+  const timer = setInterval(sample, sampleEveryMs);
   return () => {
-    stop.abort();
+    clearInterval(timer);
     const scanners = logs.flatMap(({ node, path, sizes }) => {
       const bytes = sizeOf(path);
       if (bytes === undefined) return [];

@@ -40,9 +40,7 @@ export async function serveRuns(): Promise<number> {
   signal.addEventListener('abort', () => parent.endCalls());
   let timer: NodeJS.Timeout | undefined;
   for await (const [{ unit, store, isShared }] of parent.calls) {
-    // By default, a heap this small is collected in full during every run, and most of it is loaded code.
-    if (isShared) setFlagsFromString('--heap-growing-percent=200');
-    else requireWritable(store);
+    if (!isShared) requireWritable(store);
     const waits = new Waits(monotonicMs, () => sendStatus());
     const sendStatus = (): void => parent.sendStatus({ wait: waits.current, isChecking: waits.isBlocking });
     clearInterval(timer);
@@ -61,6 +59,9 @@ export async function serveRuns(): Promise<number> {
     if (!isShared) return exitCodes[endOf(decisiveRun(summary))];
     // Node writes its cache only at exit, which is too late for the processes that start meanwhile.
     module.flushCompileCache?.();
+    // By default, a heap this small is collected in full during every run, and most of it is loaded code. Not before the
+    // first run has loaded that, because V8 rejects code that was cached under other flags.
+    setFlagsFromString('--heap-growing-percent=200');
   }
   return exitCodes.undecided;
 }

@@ -34,13 +34,16 @@ export function hostGauges(): HostGauges {
 function cpuWaitMeter(): (pids: readonly number[]) => number | undefined {
   let earlier = new Map<string, number>();
   let earlierThrottledMs: number | undefined;
+  let group: { readonly pid: number | undefined; readonly cgroup: Cgroup } | undefined;
   return (pids) => {
     const paths = pids.flatMap((pid) => namesIn(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}/schedstat`));
     const waits = paths
       .map((path) => [path, Number(textOf(path).split(' ')[1]) / nsPerMs] as const)
       .filter(([, ms]) => ms > 0);
     if (waits.length === 0) return undefined;
-    const { throttledMs } = new Cgroup(pids[0]);
+    const [pid] = pids;
+    if (group === undefined || group.pid !== pid) group = { pid, cgroup: new Cgroup(pid) };
+    const { throttledMs } = group.cgroup;
     const increases = waits.map(([path, ms]) => ms - (earlier.get(path) ?? 0));
     const longestMs = Math.max(0, throttledMs - (earlierThrottledMs ?? throttledMs), ...increases);
     earlier = new Map(waits);

@@ -15,7 +15,8 @@ import { type Channel, fileChannel, makePipe, pipeChannel } from './channels.ts'
 import { startsGo } from './go-program.ts';
 
 const variable = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
-const pollIntervalMs = 20;
+/** The changes of a file are also announced. */
+const pollIntervalMs = { pipe: 20, file: 250 };
 /** Go's SDK opens its output before `main` runs, so its error is near the start of an incarnation's log. */
 const searchedLogBytes = 2 ** 20;
 const unrecognizedGo =
@@ -106,7 +107,8 @@ export class LocalAssertions {
 
   /** A writer waits while its pipe is full, so the next poll follows at once if there was output. */
   #poll(): void {
-    this.#timer = setTimeout(() => this.#poll(), this.#read() ? 0 : pollIntervalMs).unref();
+    const hasPipe = [...this.#outputs.values()].some(({ isPipe }) => isPipe);
+    this.#timer = setTimeout(() => this.#poll(), this.#read() ? 0 : pollIntervalMs[hasPipe ? 'pipe' : 'file']).unref();
   }
 
   /** Returns whether there was output. */
