@@ -34,48 +34,62 @@ const minIdleCores = 0.3;
 /** Starting a cluster takes about this much CPU time. */
 const startCpuMs = 2000;
 const minWindowMs = 100;
+/** A run that gets a core of its own need not wait for the starts of the others. */
+const ownCoreWindowMs = 250;
 
 /**
  * Measures whether the CPUs have time for another run. It takes about as long as the start of a run, which staggers the
  * starts, and makes each measurement include the run that started last.
  */
-const hasIdleCpu = (): Promise<boolean> => isIdleFor(Math.max(minWindowMs, startCpuMs / availableParallelism()));
+function hasIdleCpu(hasOwnCore: boolean): Promise<boolean> {
+  const windowMs = Math.max(minWindowMs, startCpuMs / availableParallelism());
+  return isIdleFor(hasOwnCore ? Math.min(ownCoreWindowMs, windowMs) : windowMs);
+}
 
 /** A run is nearly idle until its cluster has a leader, so a short measurement allows only one more run per core in this time. */
-const rampMs = 8000;
-/** The share of a run that may exceed the machine. Runs rarely peak together. */
+const rampMs = 5000;
+/** The share of a run that may exceed the machine, while there is at most one run per core. */
 const overcommit = 0.35;
+/** Further runs must leave the rest of the CPUs for bursts, such as restarts. Otherwise their timers fire late. */
+const maxBusyShare = 0.8;
+/** The runs of a campaign differ: short ones are mostly starts, and a walk mostly waits. */
+const memoryMs = 30_000;
 
 export interface Usage {
   readonly cores: number;
   readonly elapsedMs: number;
-  /** The CPU time of the whole machine. */
+  /** The recent CPU time of the whole machine. */
   readonly busyMs: number;
-  /** The sum of the runs' durations so far. */
+  /** The sum of the runs' durations in the same time. */
   readonly runMs: number;
 }
 
 /** The number of runs that the machine can carry, at the average CPU usage of a run. */
 export function sustainableRuns({ cores, elapsedMs, busyMs, runMs }: Usage): number {
   if (elapsedMs < rampMs) return cores;
-  const measured = (cores * runMs) / Math.max(1, busyMs) + overcommit;
+  const saturating = (cores * runMs) / Math.max(1, busyMs);
+  const measured = Math.max(maxBusyShare * saturating, Math.min(cores, saturating + overcommit));
   return Math.max(1, Math.floor(Math.min(measured, cores * (1 + elapsedMs / rampMs))));
 }
 
 /** Admits the runs of one campaign. An idle moment is not enough, since a cluster is also idle during each failover. */
 export class Pacer {
   readonly #startedMs = performance.now();
-  readonly #busyBeforeMs = competingTimes().busyMs;
+  /** Cumulative. The first is the latest one that is older than `memoryMs`, if any is. */
+  readonly #readings = [{ elapsedMs: 0, busyMs: competingTimes().busyMs, runMs: 0 }];
 
   async hasRoom(active: number, runMs: number): Promise<boolean> {
-    const { cores, busyMs } = competingTimes();
-    const limit = sustainableRuns({
-      cores: cores || availableParallelism(),
-      elapsedMs: performance.now() - this.#startedMs,
-      busyMs: busyMs - this.#busyBeforeMs,
-      runMs,
-    });
-    return (await hasIdleCpu()) && active < limit;
+    const times = competingTimes();
+    const cores = times.cores || availableParallelism();
+    const now = { elapsedMs: performance.now() - this.#startedMs, busyMs: times.busyMs, runMs };
+    this.#readings.push(now);
+    this.#readings.splice(
+      0,
+      this.#readings.findLastIndex(({ elapsedMs }) => elapsedMs < now.elapsedMs - memoryMs),
+    );
+    const [since = now] = this.#readings;
+    const limit = sustainableRuns({ ...now, cores, busyMs: now.busyMs - since.busyMs, runMs: runMs - since.runMs });
+    return (await hasIdleCpu(active < cores)) && active < limit;
   }
 }
 

@@ -6,20 +6,26 @@ test('one run per core starts before the usage is known, however idle the machin
 });
 
 test.each([
-  { coresPerRun: 0.5, runs: 4 },
+  { coresPerRun: 0.3, runs: 5 },
+  { coresPerRun: 0.5, runs: 3 },
+  { coresPerRun: 0.7, runs: 2 },
   { coresPerRun: 0.9, runs: 2 },
   { coresPerRun: 5, runs: 1 },
 ])('two cores carry $runs runs of $coresPerRun cores each', ({ coresPerRun, runs }) => {
   expect(sustainableRuns({ cores: 2, elapsedMs: 60_000, busyMs: coresPerRun * 20_000, runMs: 20_000 })).toBe(runs);
 });
 
-test.each([2, 3, 4])('a machine that %i runs saturate gets no further run', (runs) => {
-  expect(sustainableRuns({ cores: 2, elapsedMs: 60_000, busyMs: 120_000, runMs: runs * 60_000 })).toBe(runs);
+test.each([
+  [2, 2],
+  [3, 2],
+  [4, 3],
+])('two cores that %i runs saturate get %i', (runs, sustainable) => {
+  expect(sustainableRuns({ cores: 2, elapsedMs: 60_000, busyMs: 120_000, runMs: runs * 60_000 })).toBe(sustainable);
 });
 
 test('runs that seem free are added gradually', () => {
   const runsAfter = (elapsedMs: number) => sustainableRuns({ cores: 2, elapsedMs, busyMs: 100, runMs: elapsedMs });
-  expect([8000, 16_000, 24_000].map(runsAfter)).toEqual([4, 6, 8]);
+  expect([5000, 10_000, 15_000].map(runsAfter)).toEqual([4, 6, 8]);
 });
 
 test('work of a lower priority leaves room, unless the runs are such work', () => {
