@@ -1,6 +1,6 @@
 /** What the search costs, and how much it gets done, on etcd and on a very light server. Needs Linux, etcd and Go. */
 import { once } from 'node:events';
-import { cpSync, globSync, mkdtempSync, readFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -15,12 +15,25 @@ interface Situation {
   readonly command: string;
   /** How many such commands run at once. */
   readonly copies?: number;
+  /** The CPU times are divided by it. */
+  readonly walks?: number;
   /** Scripts that run beside them. Each prints a line when it is ready. */
   readonly neighbours?: readonly string[];
 }
 
 const walk = `run --workload register --nodes 3 --concurrency 75 --rate 75 --time-limit 30s --seed 5
   --drawn-faults --nemesis random-walk,partition,kill,pause`;
+const walksFile = {
+  workloads: 'register',
+  nemeses: 'random-walk,partition,kill,pause',
+  nodes: 3,
+  concurrency: 75,
+  rate: 75,
+  'time-limit': '30s',
+  seed: 5,
+  repeat: 4,
+};
+const inCampaign = { command: 'campaign walks.yaml --jobs 1', walks: walksFile.repeat };
 /** 1,000 connections, which stay below the usual limit on open files. */
 const holdSockets = `
   const net = require('node:net');
@@ -31,10 +44,12 @@ const spin = "process.stdout.write('\\n', () => { for (;;); })";
 
 const situations: Readonly<Record<string, Situation>> = {
   'light-walk': { system: 'light.yaml', command: walk },
+  'light-walks': { system: 'light.yaml', ...inCampaign },
   'light-sockets': { system: 'light.yaml', command: walk, neighbours: Array(10).fill(holdSockets) },
   'light-four': { system: 'light.yaml', command: walk, copies: 4 },
   'light-campaign': { system: 'light.yaml', command: 'campaign --seed 1' },
   'etcd-walk': { system: 'etcd', command: walk },
+  'etcd-walks': { system: 'etcd', ...inCampaign },
   'etcd-campaign': { system: 'etcd', command: 'campaign --seed 1 --for 1m' },
   'etcd-busy': {
     system: 'etcd',
@@ -62,6 +77,7 @@ interface SearchComparison {
 export async function compareSearch({ builds, nodes, scratch, rows = Object.keys(situations) }: SearchComparison) {
   const cwd = join(scratch, 'light');
   cpSync(join(import.meta.dirname, 'light'), cwd, { recursive: true });
+  writeFileSync(join(cwd, 'walks.yaml'), JSON.stringify(walksFile));
   await execa('go', ['build', 'light.go'], { cwd });
   const contenders = [...nodes].flatMap(([version, node]) =>
     builds.map(({ name, launcher }) => ({ title: `${name}, ${version}`, node, launcher })),
@@ -77,7 +93,7 @@ export async function compareSearch({ builds, nodes, scratch, rows = Object.keys
       columns.set(title, await measure(situation, node, launcher, cwd));
     const [first = {}] = columns.values();
     print(
-      `${row}, once. CPU times are in seconds for each command`,
+      `${row}, once. CPU times are in seconds for each ${situation.walks === undefined ? 'command' : 'walk'}`,
       Object.keys(first).map((figure) => ({
         figure,
         ...Object.fromEntries([...columns].map(([title, figures]) => [title, rounded(figures[figure] ?? 0)])),
@@ -101,7 +117,7 @@ async function measure(situation: Situation, node: string, launcher: string, cwd
   const minutes = Math.max(...results.map(({ durationMs }) => durationMs)) / 60_000;
   const runs = globSync(join(store, '*/*T*/verdict.json')).map((path) => figuresOfRun(dirname(path)));
   const walks = runs.filter(({ hasWalk }) => hasWalk);
-  const secondsOf = (kind: string): number => (cpu[kind] ?? 0) / copies;
+  const secondsOf = (kind: string): number => (cpu[kind] ?? 0) / copies / (situation.walks ?? 1);
   return {
     ...Object.fromEntries(Object.keys(kinds).map((kind) => [`CPU: ${kind}`, secondsOf(kind)])),
     'CPU: all of faultline': sum(Object.keys(kinds), secondsOf) - secondsOf('nodes'),
