@@ -50,6 +50,8 @@ export interface Stage {
   readonly hadLeader?: boolean | undefined;
   readonly watchLoad?: ((needs?: 'successes') => () => boolean) | undefined;
   readonly varyLoad?: ((factor: number, forMs: number) => void) | undefined;
+  /** @internal */
+  readonly acknowledgedWrites?: (() => number) | undefined;
   readonly logs?: Logs | undefined;
   /** @internal */
   readonly steps?: StepRecorder | undefined;

@@ -45,6 +45,8 @@ export interface NemesisOptions {
   watchLoad?(needs?: 'successes'): () => boolean;
   /** The same for further workloads in the cluster. A fault waits for them only briefly, and not before a walk. */
   readonly watchCompanions?: (() => () => boolean) | undefined;
+  /** Counts the writes that have succeeded so far. */
+  acknowledgedWrites?(): number;
   /** Whether the system still has the nodes that it needs, so that only successes show the fault to be exercised. */
   mustServe?(loss: Loss): boolean;
   /** Multiplies the rate of operations for a time; 0 stops them. Absent if the rate must stay as it is. */
@@ -468,7 +470,8 @@ async function injectAndHold(
   const { fault, context } = track;
   const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, steps, timeline } = context;
   const { needsRestart, untilServed, untilCaughtUp } = context;
-  const hooks = { journal, watchLoad, varyLoad, logs, steps, needsRestart, untilServed, untilCaughtUp };
+  const { acknowledgedWrites } = context;
+  const hooks = { journal, watchLoad, varyLoad, acknowledgedWrites, logs, steps, needsRestart, untilServed, untilCaughtUp };
   const startedAtMs = time.nowMs();
   const { goal } = fault;
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;

@@ -19,13 +19,14 @@ export const doubleVote: Scenario = {
   observeMs: 600,
 
   async steps(context) {
-    const [voter, first, second] = context.cast as [string, string, string];
+    const [leader, follower, second] = context.cast as [string, string, string];
     // The leader restarts as the voter, so the others' election timers fire first.
-    await context.kill(voter);
-    await context.connectOnly([...star(voter, [first]), oneWay(second, voter)]);
-    await context.start(voter);
-    await context.slowSync(syncMs, voter);
-    await context.waitForLeader([first], 3000);
+    await context.kill(leader);
+    await context.connectOnly([...star(leader, [follower]), oneWay(second, leader)]);
+    await context.start(leader);
+    await context.slowSync(syncMs, leader);
+    const first = await context.waitForLeader([follower, leader], 3000);
+    const voter = first === follower ? leader : follower;
 
     await context.kill(voter);
     await context.connectOnly([oneWay(second, voter)]);

@@ -23,16 +23,17 @@ export const interruptedViewChange: Scenario = {
     await context.slowSync(syncMs, laggard);
     await context.kill(leader);
     await context.connectOnly(star(witness, [laggard]));
-    await context.waitForLeader([witness], 3500);
+    const successor = await context.waitForLeader([witness, laggard], 3500);
+    const voter = successor === witness ? laggard : witness;
     // The lagging node has the new leader's log only in memory.
-    await context.kill(laggard);
-    await context.connectOnly([oneWay(witness, leader)]);
+    await context.kill(voter);
+    await context.connectOnly([oneWay(successor, leader)]);
     await context.start(leader);
     await context.sleep(150, 250);
-    await context.kill(witness);
-    await context.connectOnly(star(leader, [laggard]));
-    await context.start(laggard);
+    await context.kill(successor);
+    await context.connectOnly(star(leader, [voter]));
+    await context.start(voter);
     await context.sleep(1500);
-    return `${leader} learned of ${witness} without receiving its log, and continued with ${laggard}`;
+    return `${leader} learned of ${successor} without receiving its log, and continued with ${voter}`;
   },
 };

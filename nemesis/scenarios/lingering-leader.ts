@@ -38,7 +38,7 @@ export const lingeringLeader: Scenario = {
     await context.unshape();
     await context.setClockRate(leader, 1);
     await context.connectOnly(allLinks([leader, third]));
-    await context.waitForLeader([third], electionMs);
-    return `${leader} got only some messages from its successor ${successor}, and now follows ${third}`;
+    const next = await context.waitForLeader([leader, third], electionMs);
+    return `${leader} got only some messages from its successor ${successor}, and ${next} is now the leader`;
   },
 };

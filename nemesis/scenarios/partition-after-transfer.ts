@@ -26,7 +26,7 @@ export const partitionAfterTransfer: Scenario = {
     await context.sleep(syncMs, 1.5 * syncMs);
     await context.connectOnly(allLinks([transferee, ...others]));
     await context.slowSync(0, transferee);
-    await context.waitForLeader([transferee], 2000);
-    return `${transferee} is the leader, and ${leader} cannot learn of it`;
+    const successor = await context.waitForLeader([transferee, ...others], 2000);
+    return `${successor} is the leader, and ${leader} cannot learn of it`;
   },
 };

@@ -29,14 +29,15 @@ export const shortLivedLeader: Scenario = {
     await context.sleep(laterMs);
     await context.start(follower);
     await context.slowSync(syncMs, follower);
-    await context.waitForLeader([leader], 3000);
+    const winner = await context.waitForLeader([leader, follower], 3000);
+    const voter = winner === leader ? follower : leader;
     await context.sleep(5, 0.5 * syncMs);
 
-    await context.connectOnly(star(follower, [other]));
-    await context.kill(follower);
-    await context.start(follower, other);
+    await context.connectOnly(star(voter, [other]));
+    await context.kill(voter);
+    await context.start(voter, other);
     await context.slowSync(0, follower);
-    const successor = await context.waitForLeader([follower, other], 3000);
-    return `${leader} was the leader with uncommitted entries that ${successor} never received`;
+    const successor = await context.waitForLeader([voter, other], 3000);
+    return `${winner} was the leader with uncommitted entries that ${successor} never received`;
   },
 };

@@ -23,6 +23,8 @@ export async function restartSome(walker: Walker): Promise<void> {
     random,
     [[leader], followers.slice(0, 1), followers, majority, nodes].filter(({ length }) => length > 0),
   );
+  // No later write flushes the last one, or repairs what the restart loses.
+  if (walker.chance(0.25)) await walker.quiesce(2);
   await walker.context().kill(...victims);
   // Otherwise the leader would replace what the others have lost.
   if (walker.has('partition') && walker.chance(0.4)) await walker.split([leader]);
@@ -43,6 +45,7 @@ async function stop(walker: Walker, node: NodeName): Promise<void> {
 export async function rollingRestart(walker: Walker): Promise<void> {
   if (walker.has('partition') && walker.chance(0.7)) await walker.split([]);
   const followers = walker.followers();
+  if (walker.chance(0.25)) await walker.quiesce(2);
   for (const node of walker.chance(0.5) ? [walker.leader, ...followers] : [...followers, walker.leader]) {
     await stop(walker, node);
     await walker.context().start(node);

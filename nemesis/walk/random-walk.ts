@@ -58,7 +58,8 @@ export function randomWalk(
     const possible = driven.filter((fault) => fault.possible(stage.cluster) === true && !isExcluded?.(fault.name));
     const faults = possible.map(({ name }) => name);
     const damages = possible.flatMap((fault) => (damaging.includes(fault) ? (fault.damage ?? []) : []));
-    return new Walker(stage, { random: stream(seed, walkName), faults, damages, unitMs, leaseMs, servers });
+    const random = stream(seed, walkName);
+    return new Walker(stage, { random, faults, damages, unitMs, leaseMs, servers, maxQuietMs: progressMs / 8 });
   };
   return {
     name: walkName,

@@ -5,6 +5,8 @@ import { severalGroups } from '../faults/targets.ts';
 import { intBetween, pick, shuffled } from '../random.ts';
 import { faultInside } from './aimed-fault.ts';
 import { burst, delayEachLink } from './conditions.ts';
+import { crashAfterElection, crashTwice, restartStalestFirst } from './crash-steps.ts';
+import { alternateLeaders, deliverVotesLate, restartVoters } from './election-steps.ts';
 import { leaseSteps } from './lease-steps.ts';
 import { disturbShutdown, needDamagedNode, restartSome, rollingRestart } from './node-steps.ts';
 import type { Operator } from './operator.ts';
@@ -24,9 +26,10 @@ export interface Step {
 
 const largestMinority = ({ nodes }: Walker): number => Math.max(1, Math.floor((nodes.length - 1) / 2));
 
-/** The leader collects entries that it cannot commit. */
+/** The leader collects entries that it cannot commit. Of an even number of nodes, it may keep exactly half. */
 async function isolateLeader(walker: Walker): Promise<void> {
-  const companions = walker.followers().slice(0, intBetween(walker.random, 0, largestMinority(walker) - 1));
+  const maxCompanions = Math.max(0, Math.floor(walker.nodes.length / 2) - 1);
+  const companions = walker.followers().slice(0, intBetween(walker.random, 0, maxCompanions));
   await walker.split([walker.leader, ...companions]);
   await walker.react();
 }
@@ -50,10 +53,18 @@ async function deposeLeaders(walker: Walker): Promise<void> {
 
 /** Only one follower reaches a majority, however old its log is. */
 async function favorFollower(walker: Walker): Promise<void> {
-  const group = walker.followers().slice(0, Math.floor(walker.nodes.length / 2) + 1);
-  await walker.connect(({ from, to }) =>
-    group.includes(from) ? group.includes(to) && (from === group[0] || to === group[0]) : !group.includes(to),
-  );
+  const [favorite = walker.leader, ...voters] = walker.followers().slice(0, Math.floor(walker.nodes.length / 2) + 1);
+  if (walker.hasLeader && walker.has('kill') && walker.chance(0.4)) {
+    // It campaigns with a current log. Its requests reach voters that have restarted, and forgotten the leader's lease.
+    await walker.rejoin();
+    await walker.quiesce(2);
+    await walker.split([favorite]);
+    await walker.sleep(1.5, 1.75);
+    await walker.connect(() => false);
+    await walker.context().kill(...voters);
+    await walker.context().start(...voters);
+  }
+  await walker.favor(favorite, voters);
   await walker.react();
 }
 
@@ -98,6 +109,8 @@ async function leaveBehind(walker: Walker, operator: Operator): Promise<void> {
   if (walker.chance(0.5)) burst(walker, maxAbsence * walker.unitMs);
   await walker.sleep(2, maxAbsence);
   await walker.findLeader();
+  // The snapshot then ends at the last entry, and no write follows it to repair the node that installs it.
+  if (walker.chance(0.4)) await walker.quiesce(2.5);
   // A compaction, for example, discards what the node has missed.
   await operator.administer(walker);
   const others = shuffled(walker.random, nodes).filter((node) => node !== away);
@@ -160,6 +173,10 @@ async function separateGroups(walker: Walker): Promise<void> {
 }
 
 async function disturbElection(walker: Walker): Promise<void> {
+  if (walker.has('kill') && canElect(walker) && walker.chance(0.5)) {
+    await walker.rejoin();
+    return crashAfterElection(walker);
+  }
   await walker.split([]);
   await faultInside(walker, 'election', () =>
     walker
@@ -176,6 +193,7 @@ async function disturbCatchUp(walker: Walker): Promise<void> {
   await walker.split([away]);
   if (walker.chance(0.5)) burst(walker);
   await walker.sleep(1, 4);
+  if (walker.chance(0.3)) await walker.quiesce(2);
   await faultInside(walker, 'catch-up', () =>
     walker
       .split([])
@@ -191,6 +209,7 @@ async function disturbCatchUp(walker: Walker): Promise<void> {
 const always = (): boolean => true;
 const electsAlone = ({ hasLeader, nodes, whole }: Walker): boolean => hasLeader && nodes.length === whole.nodes.length;
 const withLeader = ({ hasLeader }: Walker): boolean => hasLeader;
+const canElect = ({ hasLeader, nodes }: Walker): boolean => hasLeader && nodes.length >= 3;
 const withoutLeader = ({ hasLeader, nodes }: Walker): boolean => !hasLeader && nodes.length >= 3;
 
 export const steps: readonly Step[] = [
@@ -199,6 +218,14 @@ export const steps: readonly Step[] = [
   { name: 'favor a follower', needs: 'partition', take: favorFollower },
   { name: 'cut random links', needs: 'partition', take: cutRandomLinks },
   { name: 'hold messages', needs: 'partition', applies: withLeader, take: holdMessages },
+  { name: 'alternate two leaders', needs: 'partition', applies: canElect, take: alternateLeaders },
+  { name: 'deliver votes late', needs: 'partition', applies: canElect, take: deliverVotesLate },
+  {
+    name: 'restart the voters',
+    needs: 'kill',
+    applies: (walker) => walker.has('partition') && canElect(walker),
+    take: restartVoters,
+  },
   { name: 'leave a node behind', needs: 'partition', isFrequent: (walker) => !electsAlone(walker), take: leaveBehind },
   { name: 'disturb an election', needs: 'partition', applies: withLeader, take: disturbElection },
   { name: 'disturb a catch-up', needs: 'partition', take: disturbCatchUp },
@@ -212,6 +239,8 @@ export const steps: readonly Step[] = [
     take: separateGroups,
   },
   { name: 'restart', needs: 'kill', isFrequent: always, take: restartSome },
+  { name: 'crash twice', needs: 'kill', take: crashTwice },
+  { name: 'restart the stalest node first', needs: 'kill', applies: withoutLeader, take: restartStalestFirst },
   { name: 'rolling restart', needs: 'graceful-restart', isKey: true, take: rollingRestart },
   { name: 'disturb a shutdown', needs: 'graceful-restart', take: disturbShutdown },
   { name: 'need a damaged node', needs: 'damage', isKey: true, isFrequent: always, take: needDamagedNode },

@@ -12,6 +12,8 @@ import { viewOfGroup } from './focus.ts';
 const pollRate = 25;
 /** A new leader's first moments are as short in a slow system as in a fast one. */
 const maxPollMs = 100;
+/** For the operations in flight to complete, and to reach every replica. */
+const drainUnits = 0.2;
 
 /** What the earlier executions of an operation have shown about its length. */
 interface OperationLength {
@@ -31,6 +33,8 @@ export interface Walk {
   readonly leaseMs?: number | undefined;
   /** The stateless servers of a system on a database. */
   readonly servers?: readonly NodeName[] | undefined;
+  /** A longer pause of the clients could look like an outage. */
+  readonly maxQuietMs?: number;
   /** By the name of the operation. */
   readonly lengths?: Map<string, OperationLength>;
 }
@@ -65,6 +69,7 @@ export class Walker {
   readonly damages: readonly DamageKind[];
   readonly lengths: Map<string, OperationLength>;
   readonly #faults: readonly string[];
+  readonly #maxQuietMs: number;
   #cut: readonly Link[] = [];
   /** The last node that was seen to lead. Any node, in a system without a leader. */
   leader: NodeName;
@@ -72,7 +77,7 @@ export class Walker {
 
   constructor(
     stage: Stage,
-    { random, faults, damages = [], unitMs, leaseMs, servers = [], lengths = new Map() }: Walk,
+    { random, faults, damages = [], unitMs, leaseMs, servers = [], maxQuietMs = Infinity, lengths = new Map() }: Walk,
     whole = stage.cluster,
   ) {
     this.stage = stage;
@@ -81,6 +86,7 @@ export class Walker {
     this.lengths = lengths;
     this.random = random;
     this.#faults = faults;
+    this.#maxQuietMs = maxQuietMs;
     this.unitMs = unitMs;
     this.leaseMs = leaseMs;
     this.servers = servers;
@@ -94,7 +100,7 @@ export class Walker {
    */
   forEpisode(group: Group | undefined, sparedShare = 0, random = this.random): Walker {
     const { damages, unitMs, leaseMs, servers, lengths, whole } = this;
-    const walk = { random, faults: this.#faults, damages, unitMs, leaseMs, servers, lengths };
+    const walk = { random, faults: this.#faults, damages, unitMs, leaseMs, servers, lengths, maxQuietMs: this.#maxQuietMs };
     const spared = (group === undefined ? [] : severalGroups(whole))
       .flatMap(({ nodes }) => (random() < sparedShare ? nodes : []))
       .filter((node) => !group?.nodes.includes(node));
@@ -155,6 +161,12 @@ export class Walker {
     return this.context().sleep(this.spanMs(low, high));
   }
 
+  /** Stops the clients for this long, and resolves once their last operations have had time to complete. */
+  quiesce(units: number): Promise<void> {
+    this.stage.varyLoad?.(0, Math.min(this.#maxQuietMs, units * this.unitMs));
+    return this.context().sleep(drainUnits * this.unitMs);
+  }
+
   /** Cuts all other links. A cut link holds its messages, and delivers them when it opens. */
   connect(isOpen: (link: Link) => boolean): Promise<void> {
     this.#cut = this.links.filter((link) => !isOpen(link));
@@ -176,6 +188,23 @@ export class Walker {
 
   split(side: readonly NodeName[]): Promise<void> {
     return this.connect(({ from, to }) => side.includes(from) === side.includes(to));
+  }
+
+  /** The voters reach only the candidate, and the remaining nodes only each other. */
+  favor(candidate: NodeName, voters: readonly NodeName[]): Promise<void> {
+    const group = [candidate, ...voters];
+    return this.connect(({ from, to }) =>
+      group.includes(from) ? group.includes(to) && [from, to].includes(candidate) : !group.includes(to),
+    );
+  }
+
+  /** Opens all links. A node that returns may depose the leader, so this waits for the next one. */
+  async rejoin(): Promise<void> {
+    const wasCut = this.#cut.length > 0;
+    await this.split([]);
+    if (wasCut) await this.context().sleep(drainUnits * this.unitMs);
+    if (this.hasLeader) await this.until(() => this.findLeader(), 3);
+    await this.context().sleep(drainUnits * this.unitMs);
   }
 
   /** Resolves to whether some node leads. */
@@ -214,10 +243,25 @@ export class Walker {
     return isElected;
   }
 
+  /** The highest that a node reports, or 0. */
+  async term(): Promise<number> {
+    return (await this.stage.cluster.roles?.term?.()) ?? 0;
+  }
+
   async untilNewTerm(): Promise<boolean> {
-    const termOf = async (): Promise<number> => (await this.stage.cluster.roles?.term?.()) ?? 0;
-    const previous = await termOf();
-    return this.until(async () => (await termOf()) > previous, 2.5);
+    const previous = await this.term();
+    return this.until(async () => (await this.term()) > previous, 2.5);
+  }
+
+  /** Returns a test of whether a client's write has been acknowledged since this call. */
+  watchWrites(): () => boolean {
+    const count = (): number => this.stage.acknowledgedWrites?.() ?? 0;
+    const before = count();
+    return () => count() > before;
+  }
+
+  untilAcknowledged(units: number): Promise<boolean> {
+    return this.until(this.watchWrites(), units);
   }
 
   /** Usually ends at an election or soon after it, so that the next step hits the start of a term. */

@@ -122,6 +122,7 @@ export class Clients {
   #responses: { -readonly [Count in keyof ResponseCounts]: number } = { completed: 0, missing: 0 };
   /** The operations from whose first request the redactor has learned the credentials. */
   readonly #learned = new Set<string>();
+  acknowledgedWrites = 0;
   /** Outcome counts by phase, then by operation name. */
   readonly counts: Record<string, Record<string, OutcomeCounts>> = {};
   /** Only if the system executes some requests only once. */
@@ -270,6 +271,7 @@ export class Clients {
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);
     if (watcher === undefined) this.#updateServingNode(worker, result);
     this.#count(phase, operation.f, result.type);
+    if (shown.type === 'ok') this.acknowledgedWrites += writes;
     const { f } = recorded;
     const mayConflict = f === 'txn' || this.#writes.invoked - completedBefore > writes;
     const failed =

@@ -88,6 +88,7 @@ export function injectFaults(
     makeUp: overtime && makeUpOf(state),
     needsRestart: mayRestart ? needsRestart : undefined,
     varyLoad: varied?.vary,
+    acknowledgedWrites: () => clients.acknowledgedWrites,
     hadLeader: state.observations.statusLog.leaders.length > 0,
     mustServe: (loss) => mustServe(state, loss),
     watchLoad: (needs) => {
