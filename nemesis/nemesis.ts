@@ -471,7 +471,17 @@ async function injectAndHold(
   const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, steps, timeline } = context;
   const { needsRestart, untilServed, untilCaughtUp } = context;
   const { acknowledgedWrites } = context;
-  const hooks = { journal, watchLoad, varyLoad, acknowledgedWrites, logs, steps, needsRestart, untilServed, untilCaughtUp };
+  const hooks = {
+    journal,
+    watchLoad,
+    varyLoad,
+    acknowledgedWrites,
+    logs,
+    steps,
+    needsRestart,
+    untilServed,
+    untilCaughtUp,
+  };
   const startedAtMs = time.nowMs();
   const { goal } = fault;
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;

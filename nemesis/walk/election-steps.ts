@@ -32,7 +32,8 @@ class Relay {
   async elect(group: readonly NodeName[]): Promise<NodeName[] | undefined> {
     const walker = this.#walker;
     const { time } = walker.stage;
-    const [favorite, voters] = [group.slice(0, 1), group.slice(1)];
+    const favorite = group.slice(0, 1);
+    const voters = group.slice(1);
     const endMs = time.nowMs() + maxElectionUnits * walker.unitMs;
     for (let isOutward = true; time.nowMs() < endMs; isOutward = !isOutward) {
       await (isOutward ? this.pass(favorite, voters, maxHoldUnits * walker.unitMs) : this.pass(voters, favorite));
@@ -112,6 +113,7 @@ export async function deliverVotesLate(walker: Walker): Promise<void> {
 
 /** The voters restart before they hear from the winner. A node that has missed the election then asks for their votes. */
 export async function restartVoters(walker: Walker): Promise<void> {
+  if (!walker.has('partition')) throw new Error('the fault partition is not possible here');
   await walker.rejoin();
   const { leader: rival } = walker;
   const relay = new Relay(walker);

@@ -53,10 +53,11 @@ async function deposeLeaders(walker: Walker): Promise<void> {
 
 /** Only one follower reaches a majority, however old its log is. */
 async function favorFollower(walker: Walker): Promise<void> {
+  const restartsVoters = canElect(walker) && walker.has('kill') && walker.chance(0.4);
+  if (restartsVoters) await walker.rejoin();
   const [favorite = walker.leader, ...voters] = walker.followers().slice(0, Math.floor(walker.nodes.length / 2) + 1);
-  if (walker.hasLeader && walker.has('kill') && walker.chance(0.4)) {
+  if (restartsVoters) {
     // It campaigns with a current log. Its requests reach voters that have restarted, and forgotten the leader's lease.
-    await walker.rejoin();
     await walker.quiesce(2);
     await walker.split([favorite]);
     await walker.sleep(1.5, 1.75);
