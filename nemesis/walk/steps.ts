@@ -207,10 +207,15 @@ async function disturbCatchUp(walker: Walker): Promise<void> {
   await walker.react();
 }
 
+const longStepUnits = 8;
+
 const always = (): boolean => true;
 const electsAlone = ({ hasLeader, nodes, whole }: Walker): boolean => hasLeader && nodes.length === whole.nodes.length;
 const withLeader = ({ hasLeader }: Walker): boolean => hasLeader;
 const canElect = ({ hasLeader, nodes }: Walker): boolean => hasLeader && nodes.length >= 3;
+/** For a step with several elections, which a short walk on a slow system would not complete. */
+const hasTimeToElect = (walker: Walker): boolean =>
+  canElect(walker) && (walker.stage.turnMs ?? Infinity) >= longStepUnits * walker.unitMs;
 const withoutLeader = ({ hasLeader, nodes }: Walker): boolean => !hasLeader && nodes.length >= 3;
 
 export const steps: readonly Step[] = [
@@ -219,12 +224,12 @@ export const steps: readonly Step[] = [
   { name: 'favor a follower', needs: 'partition', take: favorFollower },
   { name: 'cut random links', needs: 'partition', take: cutRandomLinks },
   { name: 'hold messages', needs: 'partition', applies: withLeader, take: holdMessages },
-  { name: 'alternate two leaders', needs: 'partition', applies: canElect, take: alternateLeaders },
-  { name: 'deliver votes late', needs: 'partition', applies: canElect, take: deliverVotesLate },
+  { name: 'alternate two leaders', needs: 'partition', applies: hasTimeToElect, take: alternateLeaders },
+  { name: 'deliver votes late', needs: 'partition', applies: hasTimeToElect, take: deliverVotesLate },
   {
     name: 'restart the voters',
     needs: 'kill',
-    applies: (walker) => walker.has('partition') && canElect(walker),
+    applies: (walker) => walker.has('partition') && hasTimeToElect(walker),
     take: restartVoters,
   },
   { name: 'leave a node behind', needs: 'partition', isFrequent: (walker) => !electsAlone(walker), take: leaveBehind },
