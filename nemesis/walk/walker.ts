@@ -100,7 +100,16 @@ export class Walker {
    */
   forEpisode(group: Group | undefined, sparedShare = 0, random = this.random): Walker {
     const { damages, unitMs, leaseMs, servers, lengths, whole } = this;
-    const walk = { random, faults: this.#faults, damages, unitMs, leaseMs, servers, lengths, maxQuietMs: this.#maxQuietMs };
+    const walk = {
+      random,
+      faults: this.#faults,
+      damages,
+      unitMs,
+      leaseMs,
+      servers,
+      lengths,
+      maxQuietMs: this.#maxQuietMs,
+    };
     const spared = (group === undefined ? [] : severalGroups(whole))
       .flatMap(({ nodes }) => (random() < sparedShare ? nodes : []))
       .filter((node) => !group?.nodes.includes(node));
