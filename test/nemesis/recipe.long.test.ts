@@ -16,8 +16,9 @@ const takenIn = ({ actions }: Schedule) => [
   ).values(),
 ];
 
+const forRoles = ['separate two groups', 'pause the servers'];
 const forLeaders = steps.filter(
-  ({ name, needs }) => !['damage', 'graceful-restart'].includes(needs) && name !== 'separate two groups',
+  ({ name, needs }) => !['damage', 'graceful-restart'].includes(needs) && !forRoles.includes(name),
 );
 
 test.each([

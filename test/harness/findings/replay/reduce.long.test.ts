@@ -13,7 +13,8 @@ import { VirtualTime } from '../../../nemesis/virtual-time.ts';
 import { nightly } from '../../../support/nightly.ts';
 import { simulate } from '../../environments/simulation.ts';
 
-const nemesis = 'random-walk,partition,kill,link,slow-disk';
+/** Given steps, so that the schedule stays the same when a walk chooses others. */
+const nemesis = 'random-walk:steps:restart-all-nodes:heal:slow-down:isolate-the-leader,partition,kill,link,slow-disk';
 const recorded = (await simulate({ nemesis, timeLimit: '40s', rate: 10, concurrency: '4', seed: 3 })).schedule!;
 const leader = recorded.leaders[0]!.node;
 /** The one pause among the faults of a walk. */
