@@ -9,11 +9,11 @@ import type { Completed, Context } from './generator/generator.ts';
 import {
   acquire,
   asHolder,
-  delayAfter,
   endingPrefix,
   grantIn,
   type LeaseContestOptions,
   renewalOf,
+  retryMs,
 } from './lease-moves.ts';
 
 const clientsPerScript = 6;
@@ -120,10 +120,11 @@ function endingLease(script: Script, number: number, end: MeasuredEnd, afterMs: 
   return {
     moves: [move],
     afterMs,
+    isPunctual: true,
     next(completed, context, startNs) {
       const grant = grantIn(completed);
       if (grant !== undefined) return holding(grant, context, startNs);
-      return endingLease(script, number + 1, end, delayAfter(completed));
+      return endingLease(script, number + 1, end, retryMs);
     },
   };
 }

@@ -4,7 +4,6 @@ import type { Completed } from './generator/generator.ts';
 import {
   acquire,
   asHolder,
-  byAnyClient,
   delayAfter,
   grantIn,
   type LeaseContestOptions,
@@ -23,6 +22,8 @@ const maxFailures = 40;
 const mediumLease = 3;
 
 export const steadyHolders = (options: LeaseContestOptions): Round[] => (options.renews ? [probe(options, 0)] : []);
+
+const byAnyClient = ({ operation }: Move): Move => ({ operation });
 
 /**
  * A client is replaced after an indeterminate operation, and a client library may keep a grant to itself. So holders

@@ -36,6 +36,8 @@ export const grantIn = (completed: readonly Completed[]): Completed | undefined 
 
 export interface LeaseContestOptions extends LeaseSettings {
   readonly series: string;
+  /** Those that clients use. */
+  readonly nodes?: readonly string[] | undefined;
   /** A renewal specifies the length of its lease. */
   readonly renewsWithTtl: boolean;
 }
@@ -49,8 +51,6 @@ export const asHolder = (
   by: process,
   operation: () => ({ f, key, value: { owner: `p${process}`, token: result, ...more } }),
 });
-
-export const byAnyClient = ({ operation }: Move): Move => ({ operation });
 
 export const renewalOf = (grant: Completed, { renewsWithTtl }: LeaseContestOptions): Move => {
   const { owner: _, ...lengths } = grant.operation.value as { readonly [name: string]: Value };

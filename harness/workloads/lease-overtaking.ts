@@ -2,18 +2,11 @@
  * A holder renews its lock again without waiting for the previous renewal, as a timer does. If one is overtaken, the
  * holder stops, because its next renewal would hide that the late one has shortened the lease.
  */
+import { integer, type Random } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { Move, Round } from './generator/contests.ts';
 import type { Completed } from './generator/generator.ts';
-import {
-  acquire,
-  byAnyClient,
-  delayAfter,
-  grantIn,
-  type LeaseContestOptions,
-  renewalOf,
-  roamingPrefix,
-} from './lease-moves.ts';
+import { acquire, delayAfter, grantIn, type LeaseContestOptions, renewalOf, roamingPrefix } from './lease-moves.ts';
 
 const clientsPerScript = 10;
 /** In short leases. */
@@ -30,6 +23,12 @@ export const overtakenRenewals = (options: LeaseContestOptions, workers: number)
     heldLock(options, `${roamingPrefix}${options.series}-overtaken${at}-`, 0, (at * options.leaseMs) / 5),
   );
 
+/** The clients of a node that is cut off are soon all blocked, so the move chooses its node. */
+function atNode({ operation }: Move, nodes: readonly string[], index: number): Move {
+  const node = nodes[index % nodes.length];
+  return { operation: (process) => ({ ...operation(process), ...(node !== undefined && { node }) }) };
+}
+
 function heldLock(options: LeaseContestOptions, name: string, number: number, afterMs: number): Round {
   const ttlMs = Math.min(leaseLength * options.leaseMs, options.longLeaseMs);
   const gapMs = gap * ttlMs;
@@ -42,29 +41,32 @@ function heldLock(options: LeaseContestOptions, name: string, number: number, af
     next: () => [],
   });
 
-  function renewing(holder: Completed, delayMs: number, failures: number): Round[] {
-    const renewal = byAnyClient(renewalOf(holder, options));
+  function renewing(holder: Completed, delayMs: number, failures: number, random: Random): Round[] {
+    const { nodes = [] } = options;
+    const renewal = renewalOf(holder, options);
+    const index = integer(random, 0, nodes.length);
     const first: Round = {
-      moves: [renewal],
+      moves: [atNode(renewal, nodes, index)],
       afterMs: delayMs,
       isPunctual: true,
       next([response], { nowNs }, startNs) {
         const tookMs = (nowNs - startNs) / nsPerMs;
         if (response === undefined || response.result === false || failures >= maxFailures) return nextLock();
-        if (tookMs < gapMs) return renewing(holder, 1.2 * gapMs - tookMs, response.type === 'ok' ? 0 : failures + 1);
+        if (tookMs < gapMs)
+          return renewing(holder, 1.2 * gapMs - tookMs, response.type === 'ok' ? 0 : failures + 1, random);
         const delaysMs = rivalTimes.map((time) => gapMs + time * ttlMs - tookMs).filter((ms) => ms > 0);
         return [nextLock(), ...delaysMs.map((ms) => once({ ...move, notBy: holder.process }, ms))];
       },
     };
-    return [first, once(renewal, delayMs + gapMs)];
+    return [first, once(atNode(renewal, nodes, index + 1), delayMs + gapMs)];
   }
 
   return {
     moves: [move],
     afterMs,
-    next(completed) {
+    next(completed, { random }) {
       const grant = grantIn(completed);
-      return grant === undefined ? nextLock(delayAfter(completed)) : renewing(grant, 0, 0);
+      return grant === undefined ? nextLock(delayAfter(completed)) : renewing(grant, 0, 0, random);
     },
   };
 }

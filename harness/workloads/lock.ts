@@ -67,7 +67,8 @@ function generators(system: Context['system']): LockGenerators {
   };
   return {
     ...leaseTimes(settings),
-    load: (series = '') => withLeaseContests(eachProcess(cycleOf), { ...settings, series, renewsWithTtl: false }),
+    load: (series = '', nodes) =>
+      withLeaseContests(eachProcess(cycleOf), { ...settings, series, nodes, renewsWithTtl: false }),
     final: (_, keys) =>
       everyLockOnce([...usual, ...longHeldLocks, ...abandonedLocks(keys)], (lock) => options(settings, 1, [lock])),
   };

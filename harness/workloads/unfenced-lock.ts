@@ -79,7 +79,7 @@ function generators(system: Context['system']): LockGenerators {
   const finalCycle = (lock: string): LockCycleOptions => options({ ...settings, renews: false }, 1, [lock]);
   return {
     ...leaseTimes(settings),
-    load: (series = '') => withLeaseContests(cycles, { ...settings, series, renewsWithTtl: true }),
+    load: (series = '', nodes) => withLeaseContests(cycles, { ...settings, series, nodes, renewsWithTtl: true }),
     final: (_, keys) => everyLockOnce([...locks, ...abandonedLocks(keys)], finalCycle),
   };
 }

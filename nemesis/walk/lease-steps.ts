@@ -17,6 +17,19 @@ async function pauseServers(walker: Walker): Promise<void> {
   }
 }
 
+const maxCalmMs = 5000;
+
+/** Requests that waited at the node arrive after newer ones. The next election would start all leases again. */
+async function holdUpRenewals(walker: Walker): Promise<void> {
+  const { leaseMs = 0 } = walker;
+  for (const node of walker.followers().slice(0, 2)) {
+    await walker.split([node]);
+    await walker.context().sleep(walker.unitMs + between(walker.random, 0.6, 1) * Math.min(leaseMs, maxCalmMs));
+    await walker.split([]);
+    await walker.context().sleep(Math.min(2 * leaseMs, maxCalmMs));
+  }
+}
+
 const maxSuccessors = 3;
 
 /**
@@ -41,7 +54,10 @@ async function outsleepLeases(walker: Walker): Promise<void> {
   if (walker.leader === leader) await walker.context().sleep(leaseMs);
 }
 
+const hasLeaderAndLeases = ({ hasLeader, leaseMs }: Walker): boolean => hasLeader && leaseMs !== undefined;
+
 export const leaseSteps = [
+  { name: 'hold up renewals', needs: 'partition', applies: hasLeaderAndLeases, take: holdUpRenewals },
   {
     name: 'pause the servers',
     needs: 'pause',
@@ -52,7 +68,7 @@ export const leaseSteps = [
   {
     name: 'pause the leader beyond a lease',
     needs: 'pause',
-    applies: ({ hasLeader, leaseMs }: Walker) => hasLeader && leaseMs !== undefined,
+    applies: hasLeaderAndLeases,
     take: outsleepLeases,
   },
 ] as const;

@@ -20,6 +20,6 @@ export function faultWeight(system: System, workload: string, fault: string): nu
   if (!isStatelessOnDatabase(system)) return usual;
   // The servers' bugs are between their queries. A fault of the disk mostly tests the database.
   if (kind?.needs === 'linkQualities' || fault === 'pause') return inEveryWalk;
-  if (kind?.needs === 'connections') return 2 * usual;
+  if (fault === 'lost-reply') return 2 * usual;
   return kind?.traces === 'storage' ? rare : usual;
 }
