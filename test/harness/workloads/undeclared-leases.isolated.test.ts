@@ -53,7 +53,7 @@ test.each([
   ['functions.mjs', 'lock', 'exact', 'forgets', 'violation'],
 ])('%s, %s, %s leases and a restart that %s: %s, also in a replay', async (file, workload, design, restart, kind) => {
   const options = { design, restart };
-  const request = { ...usual, system: fixture(file), workload, options, nemesis: 'kill', timeLimit: '15s' };
+  const request = { ...usual, system: fixture(file), workload, options, nemesis: 'kill=1s', timeLimit: '12s' };
   const { verdict, schedule } = await simulate(request);
   expect(verdict.verdict, verdict.why).toBe(kind);
   if (schedule === undefined) throw new Error('the load did not start');
