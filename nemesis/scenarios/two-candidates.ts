@@ -19,7 +19,7 @@ export const twoCandidates: Scenario = {
     await context.connectOnly(star(voter, [first, second]));
     await context.slowSync(syncMs, first, second);
     await context.start(voter);
-    const leader = await context.waitForLeader(context.cast, 3000);
+    const leader = await context.waitForLeader([first, second], 3000);
     await context.slowSync(0, first, second);
     await context.sleep(200, 400);
     return `${leader} is the leader; ${first} and ${second} had both requested the vote of ${voter}`;
