@@ -28,6 +28,7 @@ const impureFiles: readonly RegExp[] = [
   /^harness\/(api|campaign|cli|config|environments|extensions|findings|package|report|store|support)\//,
   /^harness\/client\/(connector|http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow|jobs)\//,
+  /^harness\/run\/companions\/store\.ts$/,
   /^harness\/run\/(.*\/)?(attempt|host-gauges|run-trial|history-file|stored-run|run-progress|interruptible-check|try-faults|untraced-start)\.ts$/,
   /^harness\/run\/violation\/(held-data|start-log|violation-recorder)\.ts$/,
 ];

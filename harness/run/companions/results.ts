@@ -20,7 +20,9 @@ export function hasOwnProblem(verdict: VerdictRecord, reported: readonly Verdict
 
   const known = reported.flatMap(({ doubts }) => doubts);
   const followsOutage = ({ kind }: Doubt): boolean => doubtRules[kind].followsOutage === true;
-  const hasOutage = ofCluster.length > 0 || known.filter(isSuspect).some(followsOutage);
+  // A run that ends early leaves the same gaps as an outage.
+  const hasOutage =
+    ofCluster.length > 0 || known.some((one) => (isSuspect(one) && followsOutage(one)) || one.kind === 'incomplete');
   const isKnown = (one: Doubt): boolean =>
     known.some(({ kind }) => kind === one.kind) || (hasOutage && followsOutage(one));
   return verdict.doubts.some((one) => one.class !== 'thin' && !isKnown(one));

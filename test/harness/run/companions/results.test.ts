@@ -26,6 +26,7 @@ test.each([
   ['the crash, and the outage that follows', verdictWith([crashChecker], ['no-recovery']), crash, false],
   ['an outage of everything', verdictWith([], ['outage']), verdictWith([], ['no-recovery']), false],
   ['a fault that missed the system', verdictWith([], ['missed-fault']), verdictWith([], ['missed-fault']), false],
+  ['an early end', verdictWith([], ['incomplete', 'unchecked']), verdictWith([], ['incomplete']), false],
   ['too few operations', verdictWith([], ['few-operations']), pass, false],
 ])('whether a companion reports %s', (_, companion, main, isOwn) => {
   expect(hasOwnProblem(companion, [main])).toBe(isOwn);
