@@ -10,6 +10,7 @@ import { Execution, prepareMachine } from './execute.ts';
 import { investigateSuspects, shrinkFindings } from './follow-up.ts';
 import { judgeExecution } from './judge.ts';
 import { entryPlannersFor, type PlannedCampaign, planCampaign } from './plan.ts';
+import { maxBudgetMs } from './planning/budget.ts';
 import { writeCampaignRecord } from './record/record.ts';
 import type { Checkpoint } from './resume/checkpoint.ts';
 import type { CampaignSettings } from './settings.ts';
@@ -44,8 +45,9 @@ export async function runCampaign(settings: CampaignSettings, openReport: () => 
 
   // Follow up. The page is written before the shrinking too, which can take long.
   let { record } = executed;
+  const limitMs = planned.isTimed && settings.duration === undefined ? maxBudgetMs - execution.spentMs : Infinity;
   if (isStored && machines.isLocal && settings.replaysSuspects && !executed.hasStoppedEarly)
-    record = await investigateSuspects(record, { store, terminal, jobs: room.jobs, signal });
+    record = await investigateSuspects(record, { store, terminal, jobs: room.jobs, signal, limitMs });
   if (record !== executed.record) await writeCampaignRecord(store, record);
   let finished = await finishCampaign(store, record);
   execution.end(signal.aborted || !isStored || finished.pageError !== undefined);

@@ -7,22 +7,25 @@ import { maxPacedRuns, Pacer } from '../run/jobs/pacing.ts';
 import { runKindWith } from '../run/jobs/run-kind.ts';
 import type { RunResult, RunUnit } from '../run/jobs/run-unit.ts';
 import { defined } from '../support/defined.ts';
+import { duration as formatDuration } from '../support/format.ts';
 import { monotonicMs, now } from '../support/host.ts';
 import { oneLine } from '../support/terminal.ts';
+import { nsPerMs } from '../support/time.ts';
 import { type DispatchOptions, dispatchJobs } from './execution/dispatch.ts';
 import { type FinishedRun, isFinding, jsonOf, outcomeOf, runsOfCluster } from './execution/finished-run.ts';
 import { KeptInCampaign } from './execution/kept-findings.ts';
 import { type Progress, progressOf, showTrialProgress, silentProgress } from './execution/progress.ts';
 import type { ExecutedCampaign } from './judge.ts';
 import { describePace } from './pace/describe.ts';
-import { overheadMsOf } from './pace/estimate.ts';
 import { measurePace, needsTrial } from './pace/measure-pace.ts';
 import { maxRunsAt, type Pace } from './pace/pace.ts';
 import type { PlannedCampaign, PlannedRun } from './plan.ts';
+import { defaultBudgetMs, maxBudgetMs } from './planning/budget.ts';
 import { isRun, type JobPlan } from './planning/job-plan.ts';
 import { withoutBlindFaults } from './planning/scope.ts';
 import { TimedRuns } from './planning/timed-runs.ts';
 import { campaignRun, companionEntries, prunedIfPass } from './record/entry.ts';
+import type { CampaignScope } from './record/record.ts';
 import { CampaignRecordWriter } from './record/record-writer.ts';
 import type { Checkpoint } from './resume/checkpoint.ts';
 import type { CampaignSettings } from './settings.ts';
@@ -80,6 +83,9 @@ export class Execution implements AsyncDisposable {
   readonly #cutShort = new Set<FinishedRun>();
   #planned: PlannedCampaign;
   #timed: TimedRuns | undefined;
+  /** Includes the trials, and the time before a `--resume`, but not the kept findings. */
+  #budgetMs: number | undefined;
+  #beganMs: number | undefined;
   #pace: Pace | undefined;
   #writer!: CampaignRecordWriter;
   #executor!: Executor;
@@ -95,7 +101,7 @@ export class Execution implements AsyncDisposable {
     this.#checkpoint = checkpoint;
     this.#room = room;
     this.#planned = planned;
-    this.#timed = settings.duration && new TimedRuns(planned, settings.duration.ms, checkpoint);
+    this.#setBudget();
     this.#signal = AbortSignal.any([interrupt, this.#found.signal]);
     const plans = planned.runs.map(({ plan }) => plan);
     this.#kept = new KeptInCampaign(settings, { plans, jobs: room.jobs, sharding: planned.sharding });
@@ -115,14 +121,21 @@ export class Execution implements AsyncDisposable {
     if (this.#settings.stopsOnViolation && kept.some(({ verdict }) => verdict === 'violation')) this.#found.abort();
   }
 
-  /** A search first measures its system with trials, and fits its runs to the result. */
+  /** A search first measures its system with trials, fits its runs to the result, and announces its end. */
   async fitToSystem(): Promise<void> {
-    const { request, duration, terminal } = this.#settings;
+    const { request, terminal } = this.#settings;
     const { scope } = this.#planned;
-    if (scope === undefined || !needsTrial(request) || this.#found.signal.aborted) return;
+    this.#beganMs = monotonicMs() - this.#checkpoint.earlierMs;
+    if (scope === undefined || this.#found.signal.aborted) return;
     const note = terminal.printJson ? () => undefined : terminal.log;
+    if (needsTrial(request)) await this.#fitToTrials(scope, note);
+    if (this.#budgetMs === undefined || this.#signal.aborted) return;
+    note(`the search will end after ${formatDuration(this.#budgetMs * nsPerMs)} in all; --for sets another time`);
+  }
+
+  async #fitToTrials(scope: CampaignScope, note: (line: string) => void): Promise<void> {
+    const { terminal } = this.#settings;
     note('measuring the system; a slow start or failover can take minutes');
-    const startMs = monotonicMs();
     const pace = await this.#measure();
     const { whyProxies: why, blind = [] } = pace.base;
     if (why !== undefined) note(`network: ${describeNetwork({ name: 'proxies', why })}`);
@@ -134,10 +147,20 @@ export class Execution implements AsyncDisposable {
     }
     this.#pace = pace;
     this.#planned = this.#planned.atPace(pace);
-    this.#timed = duration && new TimedRuns(this.#planned, duration.ms, this.#checkpoint);
-    if (this.#signal.aborted) return;
-    const budget = { jobs: this.#expectedJobs, spentMs: monotonicMs() - startMs, forMs: this.#timed?.leftMs() };
-    note(describePace(pace, this.#planned.runs, budget));
+    this.#setBudget();
+    if (!this.#signal.aborted) note(describePace(pace));
+  }
+
+  #setBudget(): void {
+    const { duration, request } = this.#settings;
+    this.#budgetMs = duration?.ms ?? (this.#planned.isTimed ? defaultBudgetMs(request, this.#pace) : undefined);
+    if (this.#budgetMs !== undefined) this.#timed = new TimedRuns(this.#planned, this.#leftMs, this.#checkpoint);
+  }
+
+  readonly #leftMs = (): number => (this.#budgetMs ?? Infinity) - this.spentMs;
+
+  get spentMs(): number {
+    return monotonicMs() - (this.#beganMs ?? monotonicMs());
   }
 
   /** Executes the planned jobs, and ends the record. */
@@ -160,6 +183,7 @@ export class Execution implements AsyncDisposable {
       onEnd: (run, replaces) => this.#onEnd(run, replaces, progress),
       // A worker executes the jobs of other commands too, so no run is alone there.
       onOverload: machines.isLocal ? progress.overload : undefined,
+      toleratesThin: this.#planned.isTimed,
       onDoubt: (why) => {
         doubt = why;
       },
@@ -167,7 +191,7 @@ export class Execution implements AsyncDisposable {
     await this.#writing;
     const ended = all.filter((run) => !this.#cutShort.has(run)).map(({ plan }) => this.#plannedRun(plan));
     const hasStoppedEarly = this.#found.signal.aborted;
-    const expected = hasStoppedEarly ? ended : (timed?.expectedAtEnd() ?? runs);
+    const expected = hasStoppedEarly ? ended : (timed?.expectedAtEnd(this.#signal.aborted) ?? runs);
     this.#writer.update(timed?.recordFields(expected) ?? { planned: expected.length });
     const isComplete = ended.length >= expected.length;
     return { ...(await this.#writer.end(now())), expected, isComplete, hasStoppedEarly, doubt };
@@ -208,12 +232,13 @@ export class Execution implements AsyncDisposable {
   }
 
   async #measure(): Promise<Pace> {
-    const { request, terminal } = this.#settings;
+    const { request, duration, terminal } = this.#settings;
     using _ = terminal.printJson ? undefined : showTrialProgress(() => this.#waits.get('trial'));
     return await measurePace(request, {
       executor: this.#executor as Executor<RunUnit, RunResult>,
       signal: this.#signal,
       campaign: this.#writer.id,
+      budgetMs: duration?.ms ?? maxBudgetMs,
       onFinding: (trial) => this.#onTrialFinding(trial),
     });
   }
@@ -241,7 +266,10 @@ export class Execution implements AsyncDisposable {
           const run = timed.next();
           return run && this.#remember(run);
         },
-        admit: () => timed.admit(),
+        admit: () => {
+          const run = timed.admit();
+          return run && { plan: this.#remember(run), unit: run.unit };
+        },
       }),
       ...(isPaced && {
         maxActive: (plan) => {
@@ -256,7 +284,7 @@ export class Execution implements AsyncDisposable {
   }
 
   #onStart(plan: JobPlan, progress: Progress): void {
-    this.#firstPlan ??= plan;
+    if (plan.nemesis !== 'none') this.#firstPlan ??= plan;
     if (this.#timed !== undefined) this.#writer.update(this.#timed.recordFields());
     progress.start(plan);
   }
@@ -268,7 +296,7 @@ export class Execution implements AsyncDisposable {
       progress.drop(run);
       return;
     }
-    // A trial has one kill, so its finding may rarely recur. The first run gets its chance to show it better.
+    // A trial has one kill, so its finding may rarely recur. The first run with faults gets its chance to show it better.
     const hasFailed =
       outcomes.some(({ verdict }) => verdict === 'violation') || (this.#hasTrialFailed && run.plan === this.#firstPlan);
     if (this.#settings.stopsOnViolation && hasFailed) this.#found.abort();
@@ -282,26 +310,21 @@ export class Execution implements AsyncDisposable {
     const { store, prunesPasses } = this.#settings;
     const { place, repetition } = this.#plannedRun(run.plan);
     const entry = await campaignRun(store, this.#writer.id, run);
+    if (entry.reached !== undefined) this.#planned.steering?.learn(entry.reached);
     const stored = prunesPasses && isRun(run.plan) ? await prunedIfPass(store, entry) : entry;
     this.#writer.add({ ...stored, place, repetition }, await companionEntries(store, this.#writer.id, run));
   }
 
   #progressOf(plans: readonly JobPlan[]): Progress {
     if (this.#settings.terminal.printJson) return silentProgress;
-    const pace = this.#pace;
     return progressOf(plans, {
-      leftMs: this.#timed?.leftMs,
-      measured: pace && { overheadMsOf: (plan) => overheadMsOf(plan, pace), jobs: this.#expectedJobs },
+      leftMs: this.#timed && this.#leftMs,
       waitOf: (plan) => this.#waits.get(JSON.stringify(plan.request)),
     });
   }
 
   get #maxAtPace(): number {
     return this.#pace === undefined ? Infinity : maxRunsAt(this.#pace);
-  }
-
-  get #expectedJobs(): number {
-    return this.#settings.machines.isPaced ? Math.min(this.#maxAtPace, this.#room.jobs) : this.#executor.slots;
   }
 
   #remember(run: PlannedRun): JobPlan {

@@ -24,7 +24,8 @@ import type { CampaignSettings } from './settings.ts';
 import { formatFailureGroup } from './summary/format.ts';
 
 /** For each kind of suspect. */
-const limitMinutes = 5;
+const maxReplaysMs = 5 * 60_000;
+const minReplaysMs = 60_000;
 
 /** Each group of findings gets an equal share of the time that is left. Returns the record with the results. */
 export async function shrinkFindings(
@@ -62,16 +63,21 @@ interface Options extends Pick<CampaignSettings, 'store' | 'terminal'> {
   /** The most replays at once. */
   readonly jobs: number;
   readonly signal: AbortSignal;
+  /** For all suspects together. */
+  readonly limitMs: number;
 }
 
 /** Replays one of each kind of lasting suspect with fewer faults. Returns the record with the results. */
 export async function investigateSuspects(record: CampaignRecord, options: Options): Promise<CampaignRecord> {
   const suspects = record.runs.filter((run) => lastingKindOf(run) !== undefined && run.id !== '' && !run.missing);
   const results = new Map<CampaignRun, Investigation | undefined>();
+  const endMs = monotonicMs() + options.limitMs;
   for (const same of Map.groupBy(suspects, lastingKindOf).values()) {
+    const limitMs = Math.min(maxReplaysMs, endMs - monotonicMs());
+    if (options.signal.aborted || limitMs < minReplaysMs) break;
     const smallest = same.reduce((a, b) => (b.operations < a.operations ? b : a));
     try {
-      if (!options.signal.aborted) results.set(smallest, await investigate(join(options.store, smallest.id), options));
+      results.set(smallest, await investigate(join(options.store, smallest.id), { ...options, limitMs }));
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       options.terminal.warn(`${smallest.id} was not replayed with fewer faults: ${error.message}`);
@@ -87,16 +93,18 @@ export async function investigateSuspects(record: CampaignRecord, options: Optio
 
 /** Undefined if the run had no fault, or its cluster cannot be started afresh. */
 async function investigate(directory: string, options: Options): Promise<Investigation | undefined> {
-  const { store, jobs, terminal } = options;
+  const { store, jobs, terminal, limitMs } = options;
   const { record, verdict } = (await readRunRecords(directory)) ?? {};
   const schedule = readSchedule(join(directory, files.schedule));
   const planned = plan(schedule.request);
   if (verdict?.suspect === undefined || schedule.actions.length === 0 || isExclusive(planned)) return undefined;
   const { kind, proof } = verdict.suspect;
-  terminal.log(`replaying the suspect (${kind}) with fewer faults, for up to ${limitMinutes} min; Ctrl-C skips that`);
+  terminal.log(
+    `replaying the suspect (${kind}) with fewer faults, for up to ${Math.round(limitMs / 60_000)} min; Ctrl-C skips that`,
+  );
   const loadNs = record?.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
   const momentMs = proof && (proof.toNs - loadNs) / nsPerMs;
-  const signal = AbortSignal.any([options.signal, AbortSignal.timeout(limitMinutes * 60_000)]);
+  const signal = AbortSignal.any([options.signal, AbortSignal.timeout(Math.round(limitMs))]);
   await using replayer = new LocalReplayer(store, jobs, Math.min(jobs, availableParallelism()));
   const sufficient = await sufficientFaults({ schedule, momentMs, sought: { kind }, replayer, signal });
   const { found, violations } = sufficient;

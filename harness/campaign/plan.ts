@@ -6,13 +6,16 @@ import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
 import { withoutSecrets } from '../config/secret-options.ts';
 import { systemNamed } from '../config/systems.ts';
+import { hasVirtualTime } from '../environments/catalogue.ts';
 import { extensions } from '../extensions/index.ts';
 import { sharesNothing } from '../run/jobs/pacing.ts';
 import { defaults } from '../run/plan.ts';
 import { whyNoWorkload } from '../run/planning/no-workload.ts';
 import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
+import { fitToPace } from './pace/fit.ts';
 import type { Pace } from './pace/pace.ts';
+import { expectedRuns } from './planning/budget.ts';
 import {
   type CampaignOverrides,
   expandCampaign,
@@ -23,11 +26,12 @@ import {
   withRunSettings,
 } from './planning/campaign-file.ts';
 import { configCampaign } from './planning/config-campaign.ts';
-import { defaultMatrix } from './planning/default-matrix.ts';
-import { defaultSearch, isSearchable, searchRuns } from './planning/default-runs.ts';
+import { type DefaultRun, defaultMatrix, matrixOf } from './planning/default-matrix.ts';
+import { isSearchable, searchRuns } from './planning/default-runs.ts';
 import { commandOfJob, type EntryPlanner, isRun, type JobPlan, loadMsOf } from './planning/job-plan.ts';
 import { excludedWorkloads, scopeOfSearch } from './planning/scope.ts';
 import { itemsOfShard, parseShard } from './planning/shard.ts';
+import { Steering } from './planning/steering.ts';
 import type { CampaignRecord } from './record/record.ts';
 
 export interface CampaignRequest extends CampaignOverrides {
@@ -48,22 +52,28 @@ export interface PlannedRun {
   readonly repetition: number;
   /** The most runs at once while this one executes. With `auto`, it follows the load of the machine. */
   readonly jobs: number | 'auto';
+  /** Only in a search. */
+  readonly drawn?: DefaultRun | undefined;
 }
 
 export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'planned' | 'sharding' | 'scope'> {
-  /** The runs of this shard. */
+  /** The runs of this shard. For a campaign with a budget of time, only a sample. */
   readonly runs: readonly PlannedRun[];
   /** One for each system or workload that is left out. */
   readonly warnings: readonly string[];
-  /** Instead of `runs`, for `--for`: this shard's part of a search that goes on, or of a matrix that is repeated. */
+  /** A search in real time has a budget even without `--for`. */
+  readonly isTimed: boolean;
+  /** Only for such a search. */
+  readonly steering: Steering | undefined;
+  /** Instead of `runs`, within a budget: this shard's part of a search that goes on, or of a matrix that is repeated. */
   endless(): Iterator<PlannedRun, undefined>;
-  /** The places in `endless` at which this shard first tests something that the user, or the matrix, has listed. */
+  /** The places in `endless` without which this shard cannot pass: the first of each workload, or of each listed run. */
   requiredPlaces(): number[];
   /** Fits the runs of a search to the pace of its system. Each shard has measured its own, and so keeps its places. */
   atPace(pace: Pace): PlannedCampaign;
 }
 
-interface Entry extends Pick<Matrix, 'jobs'> {
+interface Entry extends Pick<Matrix, 'jobs'>, Pick<PlannedRun, 'drawn'> {
   readonly plans: readonly JobPlan[];
 }
 
@@ -82,10 +92,15 @@ export function planCampaign(request: CampaignRequest, planners: readonly EntryP
   const listed = entriesIn(file)?.map((entry) => withRunSettings(entry, overrides.settings));
   const seed = overrides.seed ?? freshSeed;
   const searches = listed === undefined && !matrix && isSearchable(overrides);
-  const matrices = listed ?? (searches ? defaultSearch(overrides, seed) : defaultMatrix(overrides));
+  const drawn = searches ? expectedRuns(overrides, seed) : [];
+  const matrices = listed ?? (searches ? drawn.map((run) => matrixOf(run, overrides)) : defaultMatrix(overrides));
   const ofRuns = matrices.filter(listsRuns);
   const expand = (given: readonly Matrix[]): Entry[] =>
-    expandCampaign(given, freshSeed, overrides).map((plans, at) => ({ plans, jobs: given[at]?.jobs }));
+    expandCampaign(given, freshSeed, overrides).map((plans, at) => ({
+      plans,
+      jobs: given[at]?.jobs,
+      drawn: drawn[at],
+    }));
   const entries = withFileContext(file, overrides, (): Entry[] => [
     ...expand(ofRuns),
     ...matrices.filter((given) => !listsRuns(given)).map((given) => entryOfExtension(given, overrides, planners)),
@@ -104,40 +119,48 @@ export function planCampaign(request: CampaignRequest, planners: readonly EntryP
   const isOwn = ({ place }: PlannedRun): boolean => place % own.of === own.index - 1;
   const jobs = matrices[0]?.jobs ?? (all.every((plan) => sharesNothing(plan.request)) ? 'auto' : 1);
   const whole = [...withPlaces(entries, jobs)];
-  const runs = shard === undefined ? whole : itemsOfShard(whole, own, expectedMs);
+  const isTimed = searches && !hasVirtualTime(overrides.environment);
 
   const endless = function* (pace?: Pace): Generator<PlannedRun, undefined> {
     const other = all.find((plan) => !isRun(plan))?.workload.name;
     if (other) throw new UsageError(`--for: ${other} cannot be repeated with other seeds; remove them from the file`);
-    const source = searches ? searchRuns(overrides, seed, pace) : repeated(ofRuns);
+    const source = searches ? fittedRuns(overrides, seed, pace) : repeated(ofRuns);
     for (const run of withPlaces(expandEach(source, first.seed, overrides), jobs)) if (isOwn(run)) yield run;
   };
-  const planned: PlannedCampaign = {
-    runs,
-    planned: runs.length,
-    warnings,
-    ...(shard !== undefined && {
-      sharding: { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length },
-    }),
-    ...(searches && { scope: scopeOfSearch(overrides) }),
-    command: [...commandFor(file, ofRuns, first.seed, overrides), ...(matrix ? ['--matrix'] : [])],
-    endless,
-    requiredPlaces(): number[] {
-      if (searches && overrides.settings?.workloads === undefined) return [];
-      const alike = Map.groupBy(whole, ({ plan }) =>
-        searches ? plan.workload.name : JSON.stringify({ ...plan.request, seed: undefined }),
-      );
-      const firsts = [...alike.values()].flatMap((group) => group.slice(0, 1));
-      return firsts.filter(isOwn).map(({ place }) => place);
-    },
-    atPace(pace) {
-      if (!searches) return planned;
-      const places = new Set(runs.map(({ place }) => place));
-      const fitted = [...withPlaces(expand(defaultSearch(overrides, seed, 1, pace)), jobs)];
-      return { ...planned, runs: fitted.filter(({ place }) => places.has(place)), endless: () => endless(pace) };
-    },
+  const atPace = (pace?: Pace): PlannedCampaign => {
+    const sample = (): PlannedRun[] => firstOf(endless(pace), Math.ceil(whole.length / own.of));
+    const share = (): PlannedRun[] => (shard === undefined ? whole : itemsOfShard(whole, own, expectedMs));
+    const runs = isTimed && (pace ?? shard) !== undefined ? sample() : share();
+    return {
+      runs,
+      planned: runs.length,
+      warnings,
+      isTimed,
+      steering: isTimed ? new Steering(overrides, seed, pace) : undefined,
+      ...(shard !== undefined && {
+        sharding: { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length },
+      }),
+      ...(searches && { scope: scopeOfSearch(overrides) }),
+      command: [...commandFor(file, ofRuns, first.seed, overrides), ...(matrix ? ['--matrix'] : [])],
+      endless: () => endless(pace),
+      requiredPlaces: () =>
+        requiredRuns(whole)
+          .filter(isOwn)
+          .map(({ place }) => place),
+      atPace,
+    };
   };
-  return planned;
+  return atPace();
+}
+
+const firstOf = (runs: Iterator<PlannedRun, undefined>, length: number): PlannedRun[] =>
+  Array.from({ length }, () => runs.next().value ?? []).flat();
+
+function requiredRuns(runs: readonly PlannedRun[]): PlannedRun[] {
+  const basic = runs.filter(({ drawn }) => drawn?.purpose === 'basic');
+  if (basic.length > 0) return basic;
+  const alike = Map.groupBy(runs, ({ plan }) => JSON.stringify({ ...plan.request, seed: undefined }));
+  return [...alike.values()].flatMap((group) => group.slice(0, 1));
 }
 
 function entryOfExtension(given: Matrix, overrides: CampaignOverrides, planners: readonly EntryPlanner[]): Entry {
@@ -204,27 +227,36 @@ const expectedMs = ({ plan }: PlannedRun): number => loadMsOf(plan) + runOverhea
 function* withPlaces(entries: Iterable<Entry>, defaultJobs: PlannedRun['jobs']): Generator<PlannedRun> {
   const counts = new Map<string, number>();
   let place = 0;
-  for (const { plans, jobs = defaultJobs } of entries)
+  for (const { plans, jobs = defaultJobs, drawn } of entries)
     for (const plan of plans) {
       const label = !isRun(plan) && plan.label;
       const cell = JSON.stringify([plan.system.name, plan.workload.name, walkIn(plan.nemesis) ?? plan.nemesis, label]);
       const repetition = (counts.get(cell) ?? 0) + 1;
       counts.set(cell, repetition);
-      yield { plan, place: place++, repetition, jobs };
+      yield { plan, place: place++, repetition, jobs, drawn };
     }
 }
 
-function* repeated(matrices: readonly Matrix[]): Generator<Matrix> {
-  for (;;) yield* matrices;
+type Source = Iterable<{ readonly matrix: Matrix; readonly drawn?: DefaultRun }>;
+
+function* repeated(matrices: readonly Matrix[]): Source {
+  for (;;) yield* matrices.map((matrix) => ({ matrix }));
+}
+
+function* fittedRuns(overrides: CampaignOverrides, seed: number, pace: Pace | undefined): Source {
+  for (const run of searchRuns(overrides, seed)) {
+    const drawn = fitToPace(run, pace, overrides);
+    yield { matrix: matrixOf(drawn, overrides), drawn };
+  }
 }
 
 /** Seeds count up throughout, so that no run is repeated. */
-function* expandEach(matrices: Iterable<Matrix>, firstSeed: number, overrides: CampaignOverrides): Generator<Entry> {
+function* expandEach(source: Source, firstSeed: number, overrides: CampaignOverrides): Generator<Entry> {
   let seed = firstSeed;
-  for (const matrix of matrices) {
+  for (const { matrix, drawn } of source) {
     const plans = plansOf(matrix, seed, overrides);
     seed += plans.length;
-    yield { plans, jobs: matrix.jobs };
+    yield { plans, jobs: matrix.jobs, drawn };
   }
 }
 

@@ -10,7 +10,7 @@ import type { Checkpoint } from './resume/checkpoint.ts';
 export interface CampaignSettings {
   readonly request: Omit<CampaignRequest, 'freshSeed'>;
   readonly store: string;
-  /** Keeps starting runs for this long. */
+  /** The budget of time. A search has a default. */
   readonly duration: { readonly text: string; readonly ms: number } | undefined;
   readonly tolerance: Pick<CampaignRecord, 'toleratedShare'>;
   readonly stopsOnViolation: boolean;

@@ -61,7 +61,7 @@ export const campaignOptions = (argv: Argv): Argv =>
         type: 'number',
         describe: 'number of parallel runs, but one on an existing cluster; default: as many as the CPUs have time for',
       },
-      for: { type: 'string', describe: 'keep starting runs for this long, such as 1h' },
+      for: { type: 'string', describe: 'the budget of time, such as 1h; default for a search: up to 10m' },
       'stop-on-violation': { type: 'boolean', describe: 'stop at the first violation' },
       shrink: {
         type: 'boolean',

@@ -110,12 +110,14 @@ function machinesIn(args: Args): Machines {
 /** `--plan`: one command or JSON object for each run. */
 async function printPlan({ request, terminal }: CampaignSettings): Promise<void> {
   const planners = await entryPlannersFor(request.file);
-  const { runs, warnings, command, scope } = planCampaign({ ...request, freshSeed: freshSeed() }, planners);
+  const { runs, warnings, command, scope, isTimed } = planCampaign({ ...request, freshSeed: freshSeed() }, planners);
   for (const line of warnings) warn(line);
   for (const { plan } of runs)
     if (terminal.printJson) terminal.printJson({ ...plan.request, command: commandOfJob(plan) });
     else print(shellCommand(commandOfJob(plan)));
   logToStderr(`${counted(runs.length, 'run')} of ${shellCommand(command)}`);
+  if (isTimed)
+    logToStderr('the search has a budget of time, so it may execute fewer runs or more, and it adapts its walks');
   if (scope !== undefined && needsTrial(request))
     logToStderr('the campaign will measure the system, and fit the times, the load and the speed to it');
 }

@@ -80,6 +80,8 @@ export interface RunOptions {
   readonly onNetwork?: (network: UsedNetwork) => void;
   /** The monotonic clock for the checkers' budget, milliseconds. */
   readonly nowMs: () => number;
+  /** On that clock. The load gets no time beyond its limit after this, because its campaign must end. */
+  readonly loadEndsByMs?: number | undefined;
   readonly loopLag: () => RunRecord['loopLag'];
   /** Absent if the host cannot affect the run, as on virtual time. */
   readonly realHost?: {
@@ -128,6 +130,8 @@ export class RunState {
   /** Set when the load starts. */
   recording: ScheduleRecording | undefined;
   progressTest: ProgressTestResult | undefined;
+  /** What the time of a campaign leaves for `makeUpMsOf`. */
+  maxMakeUpMs = Infinity;
   throttle: LoadThrottle | undefined;
   /** Only in real time, once the cluster is ready. A scripted driver has its own waits. */
   recoveryTimeout: RecoveryTimeout | undefined;

@@ -68,7 +68,7 @@ async function confirmed(work: StoredRunOptions, first: StoredRun): Promise<Stor
   const { what, runs } = confirmation;
   if (!work.quiet) process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${what}`)}\n`);
   const notes = [`this run at normal speed confirms a finding of a run at speed ${record.speed}: ${what}`];
-  const common = { ...work, notes, stopOnViolation: true, doubted: doubtedIn(work) };
+  const common = { ...work, notes, stopOnViolation: true, loadEndsByMs: undefined, doubted: doubtedIn(work) };
   const verdicts: string[] = [];
   for (const { request, schedule } of runs) {
     const plan = planOf(request);

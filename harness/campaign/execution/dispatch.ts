@@ -1,5 +1,6 @@
 /** Starts jobs in order, as many at a time as there is room for, and collects their results. */
 import { hasVirtualTime } from '../../environments/catalogue.ts';
+import { classOf } from '../../run/jobs/combine.ts';
 import { type Executor, keyOf, type WorkUnit } from '../../run/jobs/job.ts';
 import { type RunUnit, summaryIn } from '../../run/jobs/run-unit.ts';
 import type { FirstAttempt, RunSummary } from '../../store/run-summary.ts';
@@ -19,8 +20,8 @@ export interface DispatchOptions {
   readonly maxActive?: ((plan: JobPlan) => number) | undefined;
   /** Asked for another run whenever none is waiting, until it returns undefined. */
   readonly more?: (() => JobPlan | undefined) | undefined;
-  /** Asked once there is room for a run, which may be long after `more`. If false, no further run starts. */
-  readonly admit?: (() => boolean) | undefined;
+  /** Asked once there is room for that run, which may be much later. Returns the run that starts in its place, if any. */
+  readonly admit?: (() => { readonly plan: JobPlan; readonly unit: Partial<RunUnit> } | undefined) | undefined;
   readonly onStart: (plan: JobPlan) => void;
   /** Adds `FinishedRun.triage`. The run keeps its place meanwhile, because that takes replays. */
   readonly triage?: (run: FinishedRun) => Promise<FinishedRun>;
@@ -28,6 +29,8 @@ export interface DispatchOptions {
   readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
   /** If set, it replaces `onEnd` for a run that an overload left undecided. That run is repeated once, alone. */
   readonly onOverload?: ((first: FinishedRun) => void) | undefined;
+  /** Other runs make up for one that has only too little evidence, so it is not repeated. */
+  readonly toleratesThin?: boolean;
   /** See `Leftovers.doubt`. */
   readonly onDoubt?: (why: string) => void;
 }
@@ -56,17 +59,21 @@ export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchO
     options.onEnd(run);
   };
 
-  const nextJob = (): Job[] => {
-    const plan = options.more?.();
-    if (plan !== undefined) jobs.push({ plan, unit: unitOf(plan, jobs.length, options) });
-    return plan === undefined ? [] : jobs.slice(-1);
+  const admit = (waiting: Job): Job | undefined => {
+    if (options.admit === undefined) return waiting;
+    const admitted = options.admit();
+    if (admitted === undefined) return undefined;
+    const job = { plan: admitted.plan, unit: { ...unitOf(admitted.plan, 0, options), ...admitted.unit } };
+    jobs.push(job);
+    return job;
   };
 
-  await startEach(jobs, nextJob, options, async (job) => {
+  await startEach(jobs, admit, options, async (job) => {
     const first = await execute(job);
     const summary = summaryIn(first);
+    const isTolerated = options.toleratesThin && classOf(outcomeOf(first)) === 'thin';
     // A repetition would discard what the companions have found.
-    const isFinal = signal.aborted || first.companionRuns !== undefined;
+    const isFinal = isTolerated || signal.aborted || first.companionRuns !== undefined;
     if (onOverload === undefined || summary?.overload === undefined || isFinal) return end(first);
     overloaded.push({ job, first, summary });
     onOverload(first);
@@ -97,10 +104,12 @@ export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchO
 /** Resolves when every job that was started has ended. */
 async function startEach(
   jobs: readonly Job[],
-  nextJob: () => readonly Job[],
-  { executor: { capacity }, admit, hasRoom, maxActive = () => capacity, signal }: DispatchOptions,
+  admit: (waiting: Job) => Job | undefined,
+  options: DispatchOptions,
   work: (job: Job) => Promise<void>,
 ): Promise<void> {
+  const { executor, more, hasRoom, maxActive = () => executor.capacity, signal } = options;
+  const { capacity } = executor;
   const waiting = [...jobs];
   const active = new Map<Job, Promise<unknown>>();
   let totalRunMs = 0;
@@ -113,7 +122,8 @@ async function startEach(
     return totalRunMs;
   };
   while (!signal.aborted) {
-    if (waiting.length === 0) waiting.push(...nextJob());
+    const next = waiting.length === 0 ? more?.() : undefined;
+    if (next !== undefined) waiting.push({ plan: next, unit: unitOf(next, 0, options) });
     if (waiting.length === 0) break;
     const isClusterInUse = [...active.keys()].some(({ plan }) => isExclusive(plan));
     const job = waiting.find(({ plan }) => !isClusterInUse || !isExclusive(plan));
@@ -128,14 +138,15 @@ async function startEach(
       active.size === 0 ||
       (await Promise.race([hasRoom(active.size, job.plan, updateRunTime()), ...active.values()]));
     if (mayStart !== true || signal.aborted) continue;
-    if (admit?.() === false) break;
+    const started = admit(job);
+    if (started === undefined) break;
     waiting.splice(waiting.indexOf(job), 1);
     updateRunTime();
     active.set(
-      job,
-      work(job).then(() => {
+      started,
+      work(started).then(() => {
         updateRunTime();
-        active.delete(job);
+        active.delete(started);
       }),
     );
   }

@@ -1,12 +1,11 @@
 import { describeWait, type Wait } from '../../run/attempts/waits.ts';
 import { companionsIn } from '../../run/companions/plans.ts';
 import { summaryIn } from '../../run/jobs/run-unit.ts';
-import type { RunPlan } from '../../run/plan.ts';
 import { describeNemesis } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { StatusLine } from '../../support/status-line.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { isRun, type JobPlan } from '../planning/job-plan.ts';
+import { isRun, type JobPlan, loadMsOf } from '../planning/job-plan.ts';
 import { type FinishedRun, outcomeOf, runsOfCluster } from './finished-run.ts';
 import { TimeLeft } from './time-left.ts';
 
@@ -55,18 +54,14 @@ export interface Tally {
 interface Forecast {
   /** The rest of the time, for a campaign without a fixed number of runs. */
   readonly leftMs?: (() => number) | undefined;
-  /** From the trials: the time that a run takes besides its time limit, and how many execute at once. */
-  readonly measured?: { readonly overheadMsOf: (plan: RunPlan) => number; readonly jobs: number } | undefined;
   readonly waitOf?: Tally['waitOf'];
 }
 
-export function progressOf(plans: readonly JobPlan[], { leftMs, measured, waitOf }: Forecast = {}): Progress {
+export function progressOf(plans: readonly JobPlan[], { leftMs, waitOf }: Forecast = {}): Progress {
   let ended = 0;
   const total = leftMs === undefined ? `/${plans.length}` : '';
-  const lengthMsOf = (plan: JobPlan): number =>
-    isRun(plan) ? plan.timeLimitMs + (measured?.overheadMsOf(plan) ?? 0) : 0;
   return showProgress({
-    timeLeft: new TimeLeft(plans, lengthMsOf, measured?.jobs),
+    timeLeft: new TimeLeft(plans, loadMsOf),
     waitOf,
     nameOf: usualName,
     count(_, isNew) {

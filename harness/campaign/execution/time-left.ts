@@ -11,14 +11,8 @@ export class TimeLeft<Run> {
   #endedMs = 0;
   readonly #overheads = { runs: 0, totalMs: 0 };
 
-  readonly #expectedJobs: number | undefined;
-
-  /**
-   * A run takes `loadMsOf(run)`, and an overhead that is measured. With `expectedJobs`, the former is already an estimate
-   * of the whole run, and about that many will execute at once.
-   */
-  constructor(runs: readonly Run[], loadMsOf: (run: Run) => number, expectedJobs?: number) {
-    this.#expectedJobs = expectedJobs;
+  /** A run takes `loadMsOf(run)`, and an overhead that is measured. */
+  constructor(runs: readonly Run[], loadMsOf: (run: Run) => number) {
     this.#waiting = new Set(runs);
     this.#loadMsOf = loadMsOf;
   }
@@ -38,8 +32,7 @@ export class TimeLeft<Run> {
     this.#endedMs += nowMs - (this.#active.get(run) ?? nowMs);
     this.#active.delete(run);
     this.#overheads.runs++;
-    const overheadMs = wallMs - this.#loadMsOf(run);
-    this.#overheads.totalMs += this.#expectedJobs === undefined ? Math.max(0, overheadMs) : overheadMs;
+    this.#overheads.totalMs += Math.max(0, wallMs - this.#loadMsOf(run));
   }
 
   /** A further run, or one that will start once more. */
@@ -50,8 +43,8 @@ export class TimeLeft<Run> {
   /** Undefined until there is a basis. `waitMsOf` is how much longer a run may wait for its system. */
   estimateMs(nowMs: number, waitMsOf: (run: Run) => number = () => 0): number | undefined {
     const { runs, totalMs } = this.#overheads;
-    if ((runs === 0 && this.#expectedJobs === undefined) || this.#firstStartMs === undefined) return undefined;
-    const overheadMs = totalMs / Math.max(1, runs);
+    if (runs === 0 || this.#firstStartMs === undefined) return undefined;
+    const overheadMs = totalMs / runs;
     let spentMs = this.#endedMs;
     let leftMs = 0;
     let longestMs = 0;
@@ -62,8 +55,7 @@ export class TimeLeft<Run> {
       leftMs += restMs;
       longestMs = Math.max(longestMs, restMs);
     }
-    const measured = Math.max(1, spentMs / Math.max(1, nowMs - this.#firstStartMs));
-    const concurrency = runs === 0 ? Math.max(this.#active.size, this.#expectedJobs ?? 1) : measured;
+    const concurrency = Math.max(1, spentMs / Math.max(1, nowMs - this.#firstStartMs));
     const unplannedMs = overheadMs * Math.ceil(this.unplanned / concurrency);
     return Math.max(longestMs, leftMs / concurrency) + unplannedMs;
   }

@@ -18,11 +18,11 @@ const maxTrials = 3;
 /** In real time, a progress bound must leave this much for a restart and a client's timeout. */
 const minBoundMs = 3000;
 
-/** `boundMs` is the declared progress bound. */
+/** `boundMs` is the declared progress bound. `tryAt` resolves to undefined if there is no time for another trial. */
 export async function chooseSpeed(
   base: TrialResult,
   boundMs: number | undefined,
-  tryAt: (speed: number) => Promise<TrialResult>,
+  tryAt: (speed: number) => Promise<TrialResult | undefined>,
 ): Promise<Pace> {
   const timer = timerOf(base);
   if (timer === undefined) return { base, whyNotFaster: 'no failover was seen' };
@@ -33,6 +33,7 @@ export async function chooseSpeed(
   let whyNotFaster = useful < minSpeed ? 'fast clocks would gain little' : 'the progress bound leaves no room';
   for (let trials = 0; trials < maxTrials && speed >= minSpeed; trials++) {
     const fast = await tryAt(speed);
+    if (fast === undefined) return { base, whyNotFaster: trials === 0 ? 'no time to try fast clocks' : whyNotFaster };
     const objection = objectionTo(fast, base, boundMs);
     if (objection === undefined) return { base, fast };
     whyNotFaster = `at speed ${speed}, ${objection}`;

@@ -1,30 +1,30 @@
-/** How long the runs of a search will take, from what its trials have measured. */
-import { faultNameIn } from '../../../nemesis/fault-length.ts';
-import { splitFaults, walkIn } from '../../../nemesis/fault-list.ts';
+/** How long the parts of a run take besides its time limit, from what the trials have measured. */
 import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
-import type { RunPlan } from '../../run/plan.ts';
+import type { TrialResult } from '../../store/trial-result.ts';
 import type { Pace } from './pace.ts';
 
 /** To start a process, and to write the report. */
-const harnessMs = 2000;
-/** How much longer than planned a fault takes to be proven before a walk. */
-const proofMs = 1000;
+const harnessMs = 1000;
+/** To prove a fault alone, before a walk. */
+const proofMs = 1500;
+/** For a reference system, which gets no trial. */
+const usual = { startMs: 2000, restartMs: 500, failoverMs: 500, afterLoadMs: 3000 };
 
-/** The time that a run takes besides its time limit. */
-export function overheadMsOf({ nemesis, system, failoverMs = 0 }: RunPlan, { base, fast }: Pace): number {
-  const { startMs = 0, restartMs = 0, afterLoadMs = 0 } = (system.speed !== undefined && fast) || base;
-  const faults = walkIn(nemesis) === undefined ? [] : splitFaults(nemesis).map(faultNameIn);
-  const restarts = faults.filter((name) => faultKindNamed(name)?.stopsNodes).length;
-  const proofsMs = faults.length * proofMs + restarts * restartMs + (faults.length > 0 ? failoverMs : 0);
-  return harnessMs + startMs + proofsMs + restartMs + afterLoadMs;
+export interface Overheads {
+  readonly beforeLoadMs: number;
+  readonly afterLoadMs: number;
+  /** The shortest walk that is worth its start, apart from the proofs of its faults. */
+  readonly minWalkMs: number;
+  proofMsOf(fault: string): number;
 }
 
-/** Each run starts as soon as one of the `jobs` is free. */
-export function makespanMs(lengthsMs: readonly number[], jobs: number): number {
-  const endsMs: number[] = [];
-  for (const ms of lengthsMs) {
-    endsMs.push((endsMs.length < jobs ? 0 : (endsMs.shift() ?? 0)) + ms);
-    endsMs.sort((a, b) => a - b);
-  }
-  return endsMs.at(-1) ?? 0;
+export function overheadsAt(pace: Pace | undefined, isFast: boolean): Overheads {
+  const trial: Partial<TrialResult> = (isFast && pace?.fast) || pace?.base || usual;
+  const { startMs = 0, restartMs = 0, failoverMs = 0, afterLoadMs = 0 } = trial;
+  return {
+    beforeLoadMs: harnessMs + startMs,
+    afterLoadMs: harnessMs + restartMs + failoverMs + afterLoadMs,
+    minWalkMs: Math.max(5000, 4 * failoverMs + 2 * restartMs),
+    proofMsOf: (fault) => proofMs + (faultKindNamed(fault)?.stopsNodes ? restartMs + failoverMs : 0),
+  };
 }

@@ -5,12 +5,11 @@ import { resizeName } from '../../../nemesis/faults/resize.ts';
 import { readyTimeoutMs } from '../../environments/catalogue.ts';
 import { defaults } from '../../run/plan.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
-import { durationMs } from '../../support/units.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { exclusionOf } from '../../workloads/exclusions.ts';
 import { fitToSystem } from '../../workloads/fit-to-system.ts';
 import type { CampaignOverrides } from '../planning/campaign-file.ts';
-import { type DefaultRun, setupOf } from '../planning/default-matrix.ts';
+import { type DefaultRun, isWalk, setupOf, timeLimitMsOf } from '../planning/default-matrix.ts';
 import { contextOf } from '../planning/drawn-run.ts';
 import { affordableSpeed } from './choose-speed.ts';
 import { isBlind, networkOf, type Pace, trialNodes } from './pace.ts';
@@ -20,9 +19,11 @@ const minLeaseMs = 250;
 /** A run that is made longer keeps its number of operations, down to this rate. */
 const minStretchedRate = 15;
 /** A run of a system that cannot keep the rate still has this many. */
-const minOperations = 600;
+const minOperations = { walk: 600, other: 600, basic: 200, calm: 100 };
 /** How many failovers fit into a run: a step of a walk takes about three, and deposing a leader about two. */
-const failoversPerRun = { walk: 16, other: 6 };
+const failoversPerRun = { walk: 16, other: 6, basic: 3, calm: 0 };
+/** The share of the rate that each companion adds. */
+const companionShare = 1 / 3;
 
 const inSeconds = (ms: number): string => `${Math.ceil(ms / 1000)}s`;
 
@@ -82,20 +83,23 @@ export function fitToPace(drawn: DefaultRun, pace: Pace | undefined, overrides: 
     ...(needsTimeout && { 'request-timeout': inSeconds(timeoutMs) }),
   };
 
-  const { rate: usualRate = defaults.rate, 'time-limit': usualLimit = defaults.timeLimit } = run.load;
-  const usualMs = durationMs(usualLimit, 'the time limit of a drawn run');
+  const { rate: usualRate = defaults.rate } = run.load;
+  const usualMs = timeLimitMsOf(run);
   // Half, because faults take nodes away, and other runs take CPU time.
   const measuredRates = [pace.base, ...(speed > 1 ? [pace.fast] : [])].map((trial) => trial?.maxRate ?? Infinity);
-  const maxRate = Math.max(1, Math.floor(Math.min(...measuredRates) / 2));
+  const shares = 1 + companionShare * (run.companions?.length ?? 0);
+  const maxRate = Math.max(1, Math.floor(Math.min(...measuredRates) / 2 / shares));
   const sized = run.isFailover ? withHold(run, 3 * failoverMs) : run;
+  const kind = isWalk(run) ? 'walk' : run.purpose === 'calm' || run.purpose === 'basic' ? run.purpose : 'other';
   const neededMs = Math.max(
-    (run.isWalk ? failoversPerRun.walk : failoversPerRun.other) * failoverMs + (run.isWalk ? 4 * restartMs : 0),
-    (1000 * minOperations) / maxRate,
+    failoversPerRun[kind] * failoverMs + (kind === 'walk' ? 4 * restartMs : 0),
+    (1000 * minOperations[kind]) / maxRate,
   );
   const isStretched = neededMs > usualMs && !run.isFailover && settings?.['time-limit'] === undefined;
-  const stretchedRate = isStretched
-    ? Math.max(minStretchedRate, Math.round((usualRate * usualMs) / neededMs))
-    : Infinity;
+  const stretchedRate =
+    isStretched && (kind === 'walk' || kind === 'other')
+      ? Math.max(minStretchedRate, Math.round((usualRate * usualMs) / neededMs))
+      : Infinity;
   const rate = settings?.rate ?? Math.min(usualRate, maxRate, stretchedRate);
   const load = {
     ...sized.load,

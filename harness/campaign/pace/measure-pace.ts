@@ -14,8 +14,8 @@ import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
 import { type FinishedRun, finishedRun } from '../execution/finished-run.ts';
 import { type CampaignOverrides, plansOf } from '../planning/campaign-file.ts';
 import { matrixOf, setupOf } from '../planning/default-matrix.ts';
-import { searchedWorkloads } from '../planning/default-runs.ts';
 import { contextOf, type RunSetup } from '../planning/drawn-run.ts';
+import { searchedWorkloads } from '../planning/searched-workloads.ts';
 import { chooseSpeed } from './choose-speed.ts';
 import { networkOf, type Pace, trialNodes } from './pace.ts';
 
@@ -23,6 +23,8 @@ import { networkOf, type Pace, trialNodes } from './pace.ts';
 const trialFaults = ['partition', 'kill', 'pause', 'power', 'slow-disk', 'clock'];
 const trialLoad = { concurrency: '10', rate: 100 };
 const trialRequestTimeout = '5s';
+/** No further speed is tried once the trials have used this share of the campaign's time. */
+const trialShare = 0.25;
 
 function trialSetup(overrides: CampaignOverrides): RunSetup {
   const workload = defined(searchedWorkloads(overrides)[0], 'a search has workloads');
@@ -40,6 +42,8 @@ interface PaceOptions {
   readonly signal: AbortSignal;
   /** See `RunRecord.campaign`. */
   readonly campaign: string;
+  /** Of the whole campaign. */
+  readonly budgetMs: number;
   /** Receives each trial that has a violation or a suspect. */
   onFinding(trial: FinishedRun): Promise<void>;
 }
@@ -47,11 +51,13 @@ interface PaceOptions {
 /** Trials are units of work, so a queue runs them on a worker, and a resumed campaign gets the same results. */
 export async function measurePace(
   overrides: CampaignOverrides,
-  { executor, signal, campaign, onFinding }: PaceOptions,
+  { executor, signal, campaign, budgetMs, onFinding }: PaceOptions,
 ): Promise<Pace> {
+  let spentMs = 0;
   async function execute(request: RunRequest, purpose?: Pick<RunUnit, 'triesSpeed'>): Promise<TrialResult> {
     const done = await executor.run({ kind: 'run', request, campaign, place: 0, isTrial: true, ...purpose }, signal);
     const { result } = done;
+    spentMs += done.wallMs;
     if (result.kind === 'trial') return result.trial;
     if (result.kind === 'summary' && result.summary.trial !== undefined) {
       await onFinding(finishedRun(plan(request), done));
@@ -76,7 +82,9 @@ export async function measurePace(
   const { failover: _, ...common } = request;
   const limits = { timeLimit: inMs(base.failoverMs ?? 1000), readyWithin: inMs(2 * (base.startMs ?? 0) + 5000) };
   const faster = { ...common, ...limits, ...networkOf(base) };
-  return chooseSpeed(base, boundMs, (speed) => execute({ ...faster, speed }, { triesSpeed: true }));
+  return chooseSpeed(base, boundMs, async (speed) =>
+    spentMs < trialShare * budgetMs ? execute({ ...faster, speed }, { triesSpeed: true }) : undefined,
+  );
 }
 
 const inMs = (ms: number): string => `${Math.ceil(ms)}ms`;

@@ -4,7 +4,7 @@ import { workloadNamed } from '../../workloads/catalogue.ts';
 import type { Matrix } from './campaign-file.ts';
 
 const basicRate = 75;
-const manyKeys = 'keyspace';
+export const manyKeys = 'keyspace';
 /** A dozen scripts for leases run at once, some with three clients, and on slow links each request takes long. */
 const leaseClients = 32;
 

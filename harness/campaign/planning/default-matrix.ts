@@ -10,9 +10,11 @@ import {
   withProgressBound,
 } from '../../run/availability/needs.ts';
 import { defaults } from '../../run/plan.ts';
+import { durationMs } from '../../support/units.ts';
 import { workloadNamesWith } from '../../workloads/catalogue.ts';
 import { allowsFault } from '../../workloads/exclusions.ts';
 import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
+import { joinWorkloads } from '../../workloads/sharing.ts';
 import {
   type CampaignOverrides,
   defaultNemeses,
@@ -33,7 +35,10 @@ export interface DefaultRun extends DrawnRun {
   readonly load: Load;
   /** Its fault must fit into its time limit, and both follow from the options. Neither may change. */
   readonly isFailover?: true;
-  readonly isWalk?: true;
+  /** In a search: an opening run without faults or with the basic ones, or a kind of walk. */
+  readonly purpose?: 'calm' | 'basic' | 'steps' | 'scenarios';
+  /** The other workloads on its cluster. */
+  readonly companions?: readonly string[];
   /** Its values are as large as the system turns out to accept. */
   readonly padsValues?: boolean;
   /** It stays at normal speed, even if the search chooses another. */
@@ -41,6 +46,12 @@ export interface DefaultRun extends DrawnRun {
   /** If the number of clients follows the rate. */
   readonly clientsFor?: (rate: number) => Pick<Load, 'concurrency'>;
 }
+
+export const isWalk = (run: DefaultRun): run is DefaultRun & { purpose: 'steps' | 'scenarios' } =>
+  run.purpose === 'steps' || run.purpose === 'scenarios';
+
+export const timeLimitMsOf = ({ load }: DefaultRun): number =>
+  durationMs(load['time-limit'] ?? defaults.timeLimit, 'the time limit of a drawn run');
 
 const usualLoad: Load = { concurrency: '2n', rate: 120 };
 const singleFaultLoad: Load = { 'time-limit': '7s' };
@@ -68,13 +79,13 @@ export function defaultMatrix(overrides: CampaignOverrides = {}): readonly Matri
 
 /** The entry of a campaign with just this run. */
 export function matrixOf(run: DefaultRun, { system = defaults.system, settings = {} }: CampaignOverrides): Matrix {
-  const { workload, nodes, options, load, canSkipFaults, isFailover } = run;
+  const { workload, companions = [], nodes, options, load, canSkipFaults, isFailover, purpose } = run;
   return {
     ...withRunSettings({ systems: [system], nodes, options, jobs: 'auto', ...load }, settings),
-    workloads: [workload],
+    workloads: [joinWorkloads([workload, ...companions])],
     nemeses: [nemesisOf(run)],
     ...(canSkipFaults && { hasDrawnFaults: true }),
-    ...(isFailover && { 'time-limit': load['time-limit'] }),
+    ...((isFailover || purpose === 'calm') && { 'time-limit': load['time-limit'] }),
   };
 }
 

@@ -13,8 +13,9 @@ import { isBlind } from '../pace/pace.ts';
 import type { CampaignScope } from '../record/record.ts';
 import type { CampaignOverrides } from './campaign-file.ts';
 import { setupOf } from './default-matrix.ts';
-import { searchedWorkloads, walkFaults } from './default-runs.ts';
 import { contextOf } from './drawn-run.ts';
+import { searchedWorkloads } from './searched-workloads.ts';
+import { walkFaults } from './walk-faults.ts';
 
 const leaderFaults = faultKinds.filter(({ searchTimeLimit }) => searchTimeLimit).map(({ name }) => name);
 

@@ -1,78 +1,91 @@
 import { walkIn } from '../../../nemesis/fault-list.ts';
-import { monotonicMs } from '../../support/host.ts';
+import type { RunUnit } from '../../run/jobs/run-unit.ts';
 import type { PlannedCampaign, PlannedRun } from '../plan.ts';
 import { type CampaignRecord, type Sharding, withPlannedByShard } from '../record/record.ts';
 import type { Checkpoint } from '../resume/checkpoint.ts';
 import { maxCampaignRuns } from './campaign-file.ts';
+import { isWalk } from './default-matrix.ts';
+import { isRun } from './job-plan.ts';
 
-/** Hands out the runs of `--for` until its time is over. The time before a `--resume` counts. */
+/** A run that starts now, and what its unit needs. */
+export interface AdmittedRun extends PlannedRun {
+  readonly unit: Pick<RunUnit, 'place' | 'loadWithinMs'>;
+}
+
+/**
+ * Hands out the runs of a campaign until its time is over. A search skips those that would end too late, unless a pass
+ * needs them. Any other campaign has the runs that the user asked for, so it lets the last ones finish.
+ */
 export class TimedRuns {
   readonly #source: Iterator<PlannedRun, undefined>;
+  readonly #steering: PlannedCampaign['steering'];
   readonly #sharding: Sharding | undefined;
-  /** The runs taken from the source so far. */
-  readonly #runs: PlannedRun[] = [];
-  /** Without these, the campaign cannot pass. Includes the first run. */
+  readonly #leftMs: () => number;
+  /** Taken from the source, and neither started nor skipped yet. */
+  readonly #waiting: PlannedRun[] = [];
+  readonly #started: PlannedRun[] = [];
+  /** Without these, the campaign cannot pass. Never empty. */
   readonly #required: readonly PlannedRun[];
-  /** The index of the last run that was finished before a `--resume`, or 0. */
-  readonly #lastFinished: number;
-  readonly #durationMs: number;
-  readonly #nowMs: () => number;
-  #started = 0;
-  #startMs: number | undefined;
+  /** The places that are due however late it is. A result from before a `--resume` may be a violation. */
+  readonly #due: Set<number>;
 
   /** @throws UsageError if the campaign cannot go on */
-  constructor(
-    campaign: PlannedCampaign,
-    durationMs: number,
-    checkpoint: Pick<Checkpoint, 'earlier' | 'earlierMs'>,
-    nowMs = monotonicMs,
-  ) {
+  constructor(campaign: PlannedCampaign, leftMs: () => number, { earlier }: Pick<Checkpoint, 'earlier'>) {
     const { sharding } = campaign;
     this.#source = campaign.endless();
-    // Shards with another count, or without `--for`, divide the runs differently, and must not be merged with these.
+    this.#steering = campaign.steering;
+    this.#leftMs = leftMs;
+    // Shards with another count, or with a fixed list of runs, divide the runs differently, and must not be merged with these.
     this.#sharding = sharding && { ...sharding, plan: `${sharding.plan}-timed-${sharding.of}` };
-    this.#durationMs = durationMs - checkpoint.earlierMs;
-    this.#nowMs = nowMs;
-    this.#lastFinished = [...checkpoint.earlier.values()].reduce<number>(
-      (last, result) => Math.max(last, (result as { readonly place?: number }).place ?? 0),
-      0,
-    );
     this.#required = this.#takeRequired(campaign.requiredPlaces());
+    const finished = [...earlier.values()].flatMap((result) => (result as { readonly place?: number }).place ?? []);
+    const needed = this.#required.filter(({ drawn }, at) => at === 0 || drawn !== undefined);
+    this.#due = new Set([...needed.map(({ place }) => place), ...finished]);
   }
 
-  readonly leftMs = (): number => {
-    this.#startMs ??= this.#nowMs();
-    return this.#durationMs - (this.#nowMs() - this.#startMs);
-  };
-
-  /** The run that is to start next, if there is still time. */
+  /** The run that would start now, if any. */
   next(): PlannedRun | undefined {
-    // A result from before a `--resume` may be a violation, so all of them are collected, however late it is.
-    const isDue = this.leftMs() > 0 || this.#started <= this.#lastFinished;
-    if (!isDue || this.#started === maxCampaignRuns) return undefined;
-    return this.#runs[this.#started] ?? this.#take();
+    while (this.#started.length < maxCampaignRuns) {
+      const run = this.#waiting[0] ?? this.#take();
+      if (run === undefined || this.#due.has(run.place) || this.#fits(run)) return run;
+      // No run of a search is shorter than its shortest walk, apart from the first ones.
+      const isOver = run.drawn === undefined || isWalk(run.drawn);
+      if (isOver && this.#due.size === 0) return undefined;
+      this.#waiting.shift();
+      for (const place of this.#due) if (place < run.place) this.#due.delete(place);
+    }
+    return undefined;
   }
 
-  /** Counts the next run as started. Returns false if the time has run out while it waited. */
-  admit(): boolean {
-    if (this.next() === undefined) return false;
-    this.#started++;
-    return true;
+  /** Counts the next run as started. Undefined if the time has run out while it waited. */
+  admit(): AdmittedRun | undefined {
+    const run = this.next();
+    if (run === undefined) return undefined;
+    const fits = this.#fits(run);
+    this.#waiting.shift();
+    this.#due.delete(run.place);
+    this.#started.push(run);
+    const { place, drawn, plan } = run;
+    if (this.#steering === undefined || drawn === undefined || !isRun(plan)) return { ...run, unit: { place } };
+    const leftMs = fits ? this.#leftMs() : Infinity;
+    const loadWithinMs = Math.min(Number.MAX_SAFE_INTEGER, this.#steering.loadWithinMs(plan, leftMs));
+    return { ...run, plan: this.#steering.steer({ drawn, plan }, leftMs), unit: { place, loadWithinMs } };
   }
 
   /** The runs that must have a result once the campaign has ended. If time is left, it was cut short. */
-  expectedAtEnd(): PlannedRun[] {
-    return this.#withRequired(this.#started + (this.next() === undefined ? 0 : 1));
+  expectedAtEnd(wasInterrupted: boolean): PlannedRun[] {
+    const next = wasInterrupted ? this.next() : undefined;
+    return [...new Set([...this.#started, ...(next ? [next] : []), ...this.#required])];
   }
 
   /** The fields of the campaign's record that follow from the expected runs; by default, those known so far. */
   recordFields(
-    expected: readonly PlannedRun[] = this.#withRequired(this.#started),
+    expected: readonly PlannedRun[] = this.expectedAtEnd(false),
   ): Pick<CampaignRecord, 'planned' | 'required' | 'sharding'> {
     const sharding = this.#sharding;
     const planned = expected.length;
-    const isExpected = new Set(expected);
-    const required = this.#required.filter((run) => isExpected.has(run));
+    const places = new Set(expected.map(({ place }) => place));
+    const required = this.#required.filter(({ place }) => places.has(place));
     return {
       planned,
       required: required.map((run) => ({ place: run.place, name: nameOf(run) })),
@@ -82,24 +95,26 @@ export class TimedRuns {
     };
   }
 
-  #withRequired(count: number): PlannedRun[] {
-    return [...new Set([...this.#runs.slice(0, count), ...this.#required])];
+  #fits({ drawn, plan }: PlannedRun): boolean {
+    if (this.#steering === undefined || drawn === undefined || !isRun(plan)) return this.#leftMs() > 0;
+    return this.#steering.fits({ drawn, plan }, this.#leftMs());
   }
 
+  /** A shard that has none of the required places must still execute its first run. */
   #takeRequired(places: readonly number[]): PlannedRun[] {
     const lastPlace = places.at(-1) ?? 0;
     let run = this.#take();
     while (run !== undefined && run.place < lastPlace) run = this.#take();
     const required = new Set(places);
-    return this.#runs.filter(({ place }, at) => at === 0 || required.has(place));
+    return places.length === 0 ? this.#waiting.slice(0, 1) : this.#waiting.filter(({ place }) => required.has(place));
   }
 
   #take(): PlannedRun | undefined {
     const run = this.#source.next().value;
-    if (run !== undefined) this.#runs.push(run);
+    if (run !== undefined) this.#waiting.push(run);
     return run;
   }
 }
 
 const nameOf = ({ plan, place }: PlannedRun): string =>
-  `${plan.system.name} ${plan.workload.name} ${walkIn(plan.nemesis) ?? plan.nemesis} (run ${place + 1})`;
+  `${plan.system.name} ${plan.request.workload} ${walkIn(plan.nemesis) ?? plan.nemesis} (run ${place + 1})`;

@@ -78,6 +78,7 @@ const runFields = {
     .regex(/^\w[\w.-]*$/, 'expected the id of a campaign')
     .optional(),
   place: z.int().nonnegative(),
+  loadWithinMs: z.int().nonnegative().optional(),
   isTrial: z.literal(true).optional(),
   triesSpeed: z.literal(true).optional(),
   stopOnViolation: z.literal(true).optional(),

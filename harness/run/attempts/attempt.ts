@@ -37,7 +37,7 @@ import { conclude, type FindBlame, type Outcome } from './conclude.ts';
 import { RunProgress } from './run-progress.ts';
 import { Waits } from './waits.ts';
 
-export interface Attempt extends Pick<RunOptions, 'earlierLoop' | 'tracedCalls'> {
+export interface Attempt extends Pick<RunOptions, 'earlierLoop' | 'tracedCalls' | 'loadEndsByMs'> {
   readonly plan: RunPlan;
   /** Replaces the load and faults that the plan and seed would generate. */
   readonly schedule?: Schedule;
@@ -110,6 +110,7 @@ export async function attemptRun(directory: string, given: Attempt, findBlame?: 
       ...(watch && { stopEarly: watch.seen }),
       earlierLoop: work.earlierLoop,
       tracedCalls: work.tracedCalls,
+      loadEndsByMs: work.loadEndsByMs,
       prefersNamespaces: true,
       isRepetition: work.isProvisional === true && work.driver === undefined,
       waits: work.waits,

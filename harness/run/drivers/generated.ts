@@ -26,7 +26,11 @@ export const generatedDriver = (): Driver => ({
     const varied = isWalk ? variedLoadOf(state) : undefined;
     state.throttle = throttleOf(state);
     // A walk starts only after up to ten faults have run alone, which takes minutes on a system that recovers slowly.
-    const maxExtensionMs = (isWalk ? 4 : 1) * timeLimitMs;
+    const usualExtensionMs = (isWalk ? 4 : 1) * timeLimitMs;
+    const { loadEndsByMs = Infinity, nowMs } = state.options;
+    const spareMs = state.isVirtualTime ? Infinity : Math.max(0, loadEndsByMs - nowMs() - timeLimitMs);
+    state.maxMakeUpMs = spareMs / 4;
+    const maxExtensionMs = Math.min(usualExtensionMs, Math.max(0, spareMs - makeUpMsOf(state)));
     return applyLoad(state, {
       limitMs: timeLimitMs,
       maxExtensionMs: faults.length > 0 || makeUpMsOf(state) > 0 ? maxExtensionMs : undefined,

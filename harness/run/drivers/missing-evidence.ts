@@ -15,14 +15,19 @@ import { situationChecks } from '../verdict/situations.ts';
 
 const maxTimeLimits = 3;
 const maxMakeUpMs = 300_000;
+const minSearchMs = 15_000;
 const pollMs = 500;
 /** Reading a history blocks the clients, and a longer one rarely lacks a situation, or operations during a fault. */
 const maxEvents = { forSituations: 2000, forFaults: 200_000 };
 
 /** How much longer a run may take to make up for missing evidence. Maelstrom's runs end at their time limit. */
-export function makeUpMsOf({ options: { plan, driver }, isVirtualTime }: RunState): number {
+export function makeUpMsOf({ options, isVirtualTime, maxMakeUpMs: leftMs }: RunState): number {
+  const { plan, driver } = options;
   if (isVirtualTime || hasFixedLoad(driver) || minCountsOf(plan) !== undefined) return 0;
-  return Math.min(maxMakeUpMs, maxTimeLimits * plan.timeLimitMs);
+  // In a search, the next run gathers the same evidence, and looks for bugs meanwhile.
+  const ms =
+    options.loadEndsByMs === undefined ? maxTimeLimits * plan.timeLimitMs : Math.max(minSearchMs, plan.timeLimitMs / 2);
+  return Math.max(1, Math.min(maxMakeUpMs, ms, leftMs));
 }
 
 function historySoFar({ options }: RunState): History {

@@ -26,6 +26,11 @@ export interface WorkUnit {
   readonly place?: number;
   /** Gives the repetition of an overloaded job its own entry in a checkpoint. */
   readonly isRepetition?: true;
+  /**
+   * For a run of a search: its load ends this long after its start, even if it lacks evidence. Its request depends on the
+   * time and on earlier results, so only its place identifies it.
+   */
+  readonly loadWithinMs?: number;
 }
 
 /** What the result of any job means. */
@@ -106,16 +111,21 @@ export const outcomeOfUnfinished = (result: Unfinished, isWorkerFailure?: true):
     ? { verdict: 'error', headline: result.why, doubts: [], infrastructureError: result.why, isWorkerFailure }
     : { verdict: 'undecided', headline: 'interrupted', doubts: [], isInterrupted: true };
 
+const fixedRequestOf = ({ request, loadWithinMs }: WorkUnit): Partial<UnitRequest> =>
+  loadWithinMs === undefined ? request : { system: request.system, seed: request.seed };
+
 /** Equal for equal units. A campaign can be resumed with or without `--stop-on-violation`. */
 export const idOf = (unit: WorkUnit): string =>
   createHash('sha256')
-    .update(JSON.stringify({ ...unit, stopOnViolation: undefined }))
+    .update(
+      JSON.stringify({ ...unit, request: fixedRequestOf(unit), loadWithinMs: undefined, stopOnViolation: undefined }),
+    )
     .digest('base64url')
     .slice(0, 22);
 
 /** Identifies a unit within its command. Unlike the id, it ignores the fields that an executor adds on the way. */
 export const keyOf = (unit: WorkUnit): string =>
-  JSON.stringify([withoutSecretOptions(unit.request), unit.place ?? false]);
+  JSON.stringify([unit.loadWithinMs === undefined && withoutSecretOptions(unit.request), unit.place ?? false]);
 
 export function kindNamed<Kind extends Pick<JobKind, 'name'>>(kinds: readonly Kind[], name: string): Kind {
   const kind = kinds.find((one) => one.name === name);

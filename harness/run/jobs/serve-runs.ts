@@ -67,7 +67,7 @@ export async function serveRuns(): Promise<number> {
 }
 
 function runUnit(unit: RunUnit, store: string, signal: AbortSignal, waits: Waits): Promise<StoredRun> {
-  const { request, campaign, scheduleFile, isProvisional, stopOnViolation = false } = unit;
+  const { request, campaign, scheduleFile, isProvisional, loadWithinMs, stopOnViolation = false } = unit;
   // First, because the schedule gets its secret options from the plan.
   const planned = plan(request);
   // The recorded time of a crash would miss its point.
@@ -79,6 +79,7 @@ function runUnit(unit: RunUnit, store: string, signal: AbortSignal, waits: Waits
     campaign,
     stopOnViolation,
     quiet: true,
+    loadEndsByMs: loadWithinMs === undefined ? undefined : monotonicMs() + loadWithinMs,
     ...(isProvisional && { isProvisional }),
   };
   return runAndStore({ plan: planned, ...recorded, ...options });

@@ -27,8 +27,10 @@ export async function compareCampaign({ builds, scratch, small, environments, fr
         command.push('--environment', environment);
         const store = join(scratch, `campaign-${environment}-${origin}-${name}`);
         // Fills the caches and builds the image, with one short run.
-        await execa(process.execPath, [...command, '--shard', '3/32', '--store', `${store}-first`], { reject: false });
-        columns.set(`${name}, ${origin}`, await profile([...command, ...(small ? ['--shard', '1/10'] : [])], store));
+        await execa(process.execPath, [...command, '--workload', 'set', '--for', '1s', '--store', `${store}-first`], {
+          reject: false,
+        });
+        columns.set(`${name}, ${origin}`, await profile([...command, ...(small ? ['--for', '30s'] : [])], store));
       }
     const [first = {}] = columns.values();
     const rows = Object.keys(first).map((figure) => ({

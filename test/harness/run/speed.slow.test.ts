@@ -79,13 +79,13 @@ describe.runIf(canTrace)('on fast clocks', () => {
   test('a search measures its system before the first run', async () => {
     const flags = '--for 1ms --time-limit 3s --speed 2 --option defect=loss'.split(' ');
     const { code, stdout, stderr } = await faultline('campaign', ...server, ...flags);
-    expect(stderr).toMatch(/^measured start [\d.]+ s, restart [\d.]+ s, .*; speed 2; .* in all$/m);
+    expect(stderr).toMatch(/^measured start [\d.]+ s, restart [\d.]+ s, .*; speed 2$/m);
     expect(code, stdout).toBe(1);
   });
 });
 
 test('--plan lists the runs', async () => {
-  const { code, stdout, stderr } = await faultline('campaign', '--plan', '--seed', '1', '--shard', '1/16');
+  const { code, stdout, stderr } = await faultline('campaign', '--plan', '--seed', '1', '--shard', '1/8');
   expect(code).toBe(0);
   expect(stdout).toMatch(/^(npx faultline run --system raft-kv .* --seed \d+.*\n){2}$/);
   expect(stderr).toContain('2 runs of npx faultline campaign --seed 1');

@@ -1,8 +1,8 @@
 /** `faultline scorecard --blind`. */
 import type { PlantedBug } from '../../../../system-under-test/contract/planted-bug.ts';
+import { expectedRuns } from '../../../campaign/planning/budget.ts';
 import { expandCampaign } from '../../../campaign/planning/campaign-file.ts';
-import { defaultMatrix } from '../../../campaign/planning/default-matrix.ts';
-import { defaultSearch } from '../../../campaign/planning/default-runs.ts';
+import { defaultMatrix, matrixOf } from '../../../campaign/planning/default-matrix.ts';
 import { type Args, flag, number, text } from '../../../cli/command.ts';
 import type { RunPlan } from '../../../run/plan.ts';
 import { UsageError } from '../../../support/errors.ts';
@@ -38,7 +38,7 @@ export function blindPlans(args: Args): RunPlan[] | undefined {
   };
   const matrices = flag(args, 'matrix')
     ? Array.from({ length: budget }, () => defaultMatrix(overrides)).flat()
-    : defaultSearch(overrides, seed, budget);
+    : expectedRuns(overrides, seed, budget).map((run) => matrixOf(run, overrides));
   return expandCampaign(matrices, seed, overrides).flat();
 }
 

@@ -34,14 +34,3 @@ test('results from before a resume do not make the machine look fast', () => {
   }
   expect(timeLeft.estimateMs(1)).toBe(20_000);
 });
-
-test('an estimate from the trials holds from the start, follows the ended runs, and covers a wait', () => {
-  const runs = runsOf(Array(4).fill(60_000));
-  const timeLeft = new TimeLeft(runs, ({ loadMs }) => loadMs, 2);
-  for (const run of runs.slice(0, 2)) timeLeft.start(run, 0);
-  expect(timeLeft.estimateMs(0)).toBe(120_000);
-  for (const run of runs.slice(0, 2)) timeLeft.end(run, 40_000, 40_000);
-  for (const run of runs.slice(2)) timeLeft.start(run, 40_000);
-  expect(timeLeft.estimateMs(40_000)).toBe(40_000);
-  expect(timeLeft.estimateMs(100_000, (run) => (run === runs[3] ? 25_000 : 0))).toBe(25_000);
-});

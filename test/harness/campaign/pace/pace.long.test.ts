@@ -68,14 +68,22 @@ describe('a search at its pace', () => {
     planCampaign({ ...request, ...more })
       .atPace(pace)
       .runs.map((run) => run.plan as RunPlan);
+  const ofOneWorkload = { settings: { workloads: ['register'] } };
   const slow = { base: trial(1, 12_000), fast: trial(20, 12_000) };
 
   test('omits the blind faults, also from the faults that combine them', () => {
     const blind = ['power', 'partition'].map((name) => ({ name, reason: 'why', remedy: 'how' }));
-    const nemesesAt = (base: TrialResult) => plansAt({ base }).map(({ nemesis }) => nemesis);
-    expect(nemesesAt(trial(1, 1000)).join()).toMatch(/power.*skewed-leader/);
-    expect(nemesesAt(trial(1, 1000, { blind })).join()).not.toMatch(/power|partition|skewed-leader/);
-    expect(nemesesAt(trial(1, 1000, { blind }))).toHaveLength(nemesesAt(trial(1, 1000)).length);
+    const faultsAt = (base: TrialResult) => {
+      const runs = planCampaign({ ...request, ...ofOneWorkload })
+        .atPace({ base })
+        .endless();
+      const nemeses = Array.from({ length: 30 }, () => runs.next().value!.plan.nemesis);
+      return nemeses.flatMap((nemesis) => nemesis.split(','));
+    };
+    const affected = (base: TrialResult) =>
+      ['power', 'partition', 'skewed-leader'].filter((fault) => faultsAt(base).includes(fault));
+    expect(affected(trial(1, 1000))).toHaveLength(3);
+    expect(affected(trial(1, 1000, { blind }))).toEqual([]);
   });
 
   test('starts fewer runs at once if they need much CPU time under load, or to start', () => {
@@ -86,18 +94,20 @@ describe('a search at its pace', () => {
 
   test.each([100, 5000, 60_000])('has time for failovers of %d ms', (failoverMs) => {
     for (const { nemesis, timeLimitMs, system } of plansAt({ base: trial(1, failoverMs) })) {
+      if (nemesis === 'none') continue;
       expect(timeLimitMs / failoverMs, nemesis).toBeGreaterThanOrEqual(nemesis.includes('walk') ? 16 : 3);
       expect(system.processes?.readyWithinMs ?? 15_000).toBeGreaterThan(2 * failoverMs);
     }
   });
 
   test('stays within the load that the system sustains', () => {
-    for (const { rate, workload } of plansAt({ base: trial(1, 1000, { maxRate: 8, latencyMs: 2000 }) }))
+    for (const { rate, workload } of plansAt({ base: trial(1, 1000, { maxRate: 8, latencyMs: 2000 }) }, ofOneWorkload))
       expect([rate, workload.timeoutMs]).toEqual([4, 6000]);
   });
 
   test('stays within the lower load that it sustains on fast clocks', () => {
-    const plans = plansAt({ base: trial(1, 12_000, { maxRate: 40 }), fast: trial(20, 600, { maxRate: 12 }) });
+    const pace = { base: trial(1, 12_000, { maxRate: 40 }), fast: trial(20, 600, { maxRate: 12 }) };
+    const plans = plansAt(pace, ofOneWorkload);
     const rates = plans.filter(({ request }) => request.speed !== undefined).map(({ rate }) => rate);
     expect(new Set(rates)).toEqual(new Set([6]));
     expect(plans.find(({ request }) => request.speed === undefined)?.rate).toBeGreaterThan(6);
@@ -105,7 +115,8 @@ describe('a search at its pace', () => {
 
   test('keeps one run at normal speed, and leases that clients can use', () => {
     const plans = plansAt(slow);
-    expect(plans.filter(({ request: { speed } }) => speed === undefined)).toHaveLength(1);
+    const atNormalSpeed = plansAt(slow, ofOneWorkload).filter(({ request: { speed } }) => speed === undefined);
+    expect(new Set(atNormalSpeed.map(({ nemesis }) => nemesis))).toEqual(new Set(['kill:leader=36s']));
     expect(plans[0]?.request).toMatchObject({ speed: 20, failover: '12s' });
     expect(Math.min(...plans.map(({ workload }) => workload.leaseMs ?? Infinity))).toBe(250);
   });

@@ -30,10 +30,10 @@ test('a seed fixes the plan, a longer search continues it, and shards divide it'
 });
 
 test('the search varies what the flags leave open', () => {
-  const sizesOf = (more = {}) => new Set(planned(more).runs.map(({ plan }) => plan.nodes.length));
+  const sizesOf = (more = {}) => new Set(firstOf(30, more).map(({ nodes }) => nodes));
   expect(sizesOf()).toEqual(new Set([3, 4, 5]));
   expect(sizesOf({ settings: { nodes: 7 } })).toEqual(new Set([7]));
-  const readsOf = (more = {}) => new Set(requestsOf(more).map(({ options }) => options.reads));
+  const readsOf = (more = {}) => new Set(firstOf(30, more).map(({ options }) => options.reads));
   expect(readsOf()).toEqual(new Set([undefined, 'lease']));
   expect(readsOf({ settings: { options: { reads: 'read-index' } } })).toEqual(new Set(['read-index']));
 });
@@ -51,7 +51,7 @@ test('a stale leader is planned for locks without fencing tokens, and for nodes 
   const nomad = readFileSync(join(import.meta.dirname, '../../../../examples/nomad/nomad.yaml'), 'utf8');
   for (const text of [nomad, nomad.replace('\nstart:\n', '\nstart:\n  direct: true\n')]) {
     const system = join(writeProject({ 'nomad.yaml': text }), 'nomad.yaml');
-    const runs = firstOf(20, { system }).map(({ workload, nemesis }) => `${workload} ${nemesis}`);
+    const runs = firstOf(40, { system }).map(({ workload, nemesis }) => `${workload} ${nemesis}`);
     expect(runs).toEqual(
       expect.arrayContaining(['register stale-leader', 'unfenced-lock stale-leader', 'register skewed-leader']),
     );
@@ -92,7 +92,7 @@ test('nodes that advertise their addresses are partitioned too', () => {
 
 test('an option that is worth trying need not be a number', () => {
   const system = systemWith('options: { mode: { summary: the mode, default: old, worthTrying: [new] } }');
-  expect(firstOf(6, { system }).map(({ options }) => options.mode)).toContain('new');
+  expect(firstOf(8, { system }).map(({ options }) => options.mode)).toContain('new');
 });
 
 const faults = 'partition,kill,pause,link,slow-disk';

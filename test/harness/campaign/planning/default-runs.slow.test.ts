@@ -12,7 +12,7 @@ test('a pass says what it reached, and what it did not', async () => {
   const { code, stdout } = await run('campaign --for 1ms --jobs 1 --nodes 1 --details');
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/^reached +concurrent operations on one key: \d+/m);
-  expect(stdout).toMatch(/^untested +keyspace; set; counter; [^(]*\(search longer/m);
+  expect(stdout).toMatch(/^untested +register with pause, [^(]*\(search longer/m);
   expect(stdout).not.toMatch(/^untested +leader changes/m);
 });
 

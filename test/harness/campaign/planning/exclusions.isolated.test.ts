@@ -85,7 +85,7 @@ async function recordedFaults(request: Partial<RunRequest>) {
 async function expectNoneOf(excluded: string[], lists: RunRequest[][], seed: number, seen: Set<string>) {
   for (const requests of lists) {
     const request = requests[seed % requests.length]!;
-    const forbidden = [...excluded, ...(request.workload === 'unfenced-lock' ? ['clock', 'client-pause'] : [])];
+    const forbidden = [...excluded, ...(request.workload.includes('unfenced-lock') ? ['clock', 'client-pause'] : [])];
     const faults = await recordedFaults(request);
     expect(
       faults.filter((fault) => forbidden.includes(fault)),
@@ -112,7 +112,9 @@ test('no drawn run of a described system does anything that is excluded', { time
     const lists = drawnRuns(systemWith(description), seed);
     const sizes = start.sizes ?? (start.nodes ? [start.nodes] : [3, 4, 5]);
     for (const request of lists.flat()) expect(sizes).toContain(plan(request).nodes.length);
-    expect(lists.flat().some(({ workload }) => workload === 'bank')).toBe(isolation === 'snapshot-isolation');
+    expect(lists.flat().some(({ workload }) => workload.split('+').includes('bank'))).toBe(
+      isolation === 'snapshot-isolation',
+    );
     await expectNoneOf(excludeFaults, lists, seed, seen);
   });
   await fc.assert(property, sweep);
@@ -154,7 +156,7 @@ test('an excluded fault is still injected by name', async () => {
 test('a campaign says what it leaves out, and why', () => {
   const system = systemWith({ isolation: 'read-committed', excludeFaults: ['pause'] });
   const { scope, runs } = planned({ system });
-  expect(runs.map((run) => run.plan.nemesis).join()).not.toMatch(/pause|stale-leader/);
+  expect(runs.map((run) => run.plan.nemesis).join()).not.toMatch(/(^|,)(pause|stale-leader)/);
   const ended = [
     {
       workload: 'register',
@@ -164,21 +166,25 @@ test('a campaign says what it leaves out, and why', () => {
   ];
   expect(untestedIn({ scope, runs: ended } as never).map(describeUntested)).toEqual([
     expect.stringMatching(/^bank .*read-committed.*--workload/),
-    'archive (not in the default campaign; name it in --workload)',
     expect.stringMatching(/^pause, stale-leader .*does not claim to survive 'pause'/),
     expect.stringMatching(/^clock with unfenced-lock.*assume correct clocks/),
     expect.stringMatching(/^client-pause with unfenced-lock .*fencing tokens/),
-    'register with clock, graceful-restart, lost-reply, connection-reset; keyspace; unfenced-lock (search longer, with --for 1h)',
+    'register with clock, graceful-restart, lost-reply, connection-reset; unfenced-lock; archive; keyspace (search longer, with --for 1h)',
   ]);
 });
 
-test('the search combines each workload with each usual fault', () => {
-  for (let seed = 1; seed <= 10; seed++)
-    for (const [workload, requests] of Map.groupBy(requestsOf({ seed }), (request) => request.workload))
+test('a longer search combines each workload with each usual fault', () => {
+  for (let seed = 1; seed <= 3; seed++) {
+    const runs = planned({ seed }).endless();
+    const pairs = Array.from({ length: 60 }, () => runs.next().value!.plan.request).flatMap(({ workload, nemesis }) =>
+      workload.split('+').map((name) => ({ name, faults: nemesis.split(',') })),
+    );
+    for (const [workload, own] of Map.groupBy(pairs, ({ name }) => name))
       expect(
-        requests.flatMap(({ nemesis }) => nemesis.split(',')),
+        own.flatMap(({ faults }) => faults),
         `${workload}, seed ${seed}`,
       ).toEqual(expect.arrayContaining(['partition', 'kill', 'pause', 'clock']));
+  }
 });
 
 test.each([
@@ -219,7 +225,7 @@ function slowClockRuns(fields: object, settings = {}) {
     system: systemWith({ operations: { ...operations, ...sets }, ...fields }),
     settings,
   }).endless();
-  return Array.from({ length: 40 }, () => runs.next().value!.plan as RunPlan).filter(
+  return Array.from({ length: 50 }, () => runs.next().value!.plan as RunPlan).filter(
     ({ nemesis }) => nemesis === 'lingering-leader',
   );
 }

@@ -23,7 +23,7 @@ async function campaignFor(durationMs: number, request: Partial<CampaignRequest>
   let nowMs = 0;
   const interrupt = new AbortController();
   const planned = planCampaign({ file: undefined, shard: undefined, freshSeed: 1, seed: 1, ...request });
-  const timed = new TimedRuns(planned, durationMs, { earlier: new Map(), earlierMs: 0 }, () => nowMs);
+  const timed = new TimedRuns(planned, () => durationMs - nowMs, { earlier: new Map() });
   const run = async (): Promise<RunResult> => {
     await setImmediate();
     nowMs += 10;
@@ -42,7 +42,14 @@ async function campaignFor(durationMs: number, request: Partial<CampaignRequest>
   const passed = { verdict: 'pass', workload: 'register', nemesis: 'none', command: [] };
   const runs = ended.map(({ plan }) => ({ ...passed, place: plan.seed - 1 }) as unknown as CampaignRun);
   const id = request.shard ?? 'whole';
-  return { version: 2 as const, id, startedAt, command: [], runs, ...timed.recordFields(timed.expectedAtEnd()) };
+  return {
+    version: 2 as const,
+    id,
+    startedAt,
+    command: [],
+    runs,
+    ...timed.recordFields(timed.expectedAtEnd(interrupt.signal.aborted)),
+  };
 }
 
 function fileWithThreeEntries(): string {
@@ -52,14 +59,6 @@ function fileWithThreeEntries(): string {
 - { workloads: set, nemeses: kill, repeat: 5 }`;
   return join(writeProject({ 'campaign.yaml': entries }), 'campaign.yaml');
 }
-
-test.each([
-  [5, 1],
-  [15, 2],
-])('no run of a search starts after %i ms', async (durationMs, runs) => {
-  const record = await campaignFor(durationMs, {});
-  expect([record.runs.length, verdictOf(record)]).toEqual([runs, 'pass']);
-});
 
 test('a pass needs each entry of a file, but not its repetitions', async () => {
   const file = fileWithThreeEntries();
@@ -74,14 +73,8 @@ test('a pass needs each entry of a file, but not its repetitions', async () => {
   expect([verdictOf(enough), gapsOf(enough)]).toEqual(['pass', []]);
 });
 
-test('a search needs each workload that the user has named', async () => {
-  const settings = { workloads: ['register', 'counter'] };
-  expect(gapsOf(await campaignFor(5, { settings })).join()).toContain('never ran: raft-kv counter');
-  expect(verdictOf(await campaignFor(100, { settings }))).toBe('pass');
-});
-
 test.each([0, 20])('a campaign that is interrupted after %i ms is undecided', async (atMs) => {
-  expect(verdictOf(await campaignFor(100, {}, atMs))).toBe('undecided');
+  expect(verdictOf(await campaignFor(100_000, {}, atMs))).toBe('undecided');
 });
 
 test('shards merge into one campaign, which passes only with all of them', async () => {

@@ -1,0 +1,46 @@
+/** The first runs of a search: every workload without faults, and then under a partition and a restart. */
+import { workloadNamed } from '../../workloads/catalogue.ts';
+import { allowsFault } from '../../workloads/exclusions.ts';
+import { canShare } from '../../workloads/sharing.ts';
+import type { CampaignOverrides } from './campaign-file.ts';
+import { loadOf, manyKeys } from './clients.ts';
+import { type DefaultRun, setupOf } from './default-matrix.ts';
+import { contextOf } from './drawn-run.ts';
+import { possibleCompanions, searchedWorkloads } from './searched-workloads.ts';
+
+/** From each list, the first fault that the system allows. */
+const basicFaults = [['partition'], ['kill', 'graceful-restart', 'pause']];
+const nodes = 3;
+
+export function openingRuns(overrides: CampaignOverrides): DefaultRun[] {
+  const runs: DefaultRun[] = [];
+  for (let left = searchedWorkloads(overrides); left[0] !== undefined; ) {
+    const run = withBasicFaults(overrides, left[0]);
+    // One that cannot be a companion has needs of its own, such as a lower speed.
+    const companions = canShare(run.system, workloadNamed(run.workload)) ? possibleCompanions(run, left) : [];
+    runs.push({ ...run, companions });
+    left = left.slice(1).filter((name) => !companions.includes(name));
+  }
+  return [...runs.map(withoutFaults), ...runs];
+}
+
+function withBasicFaults(overrides: CampaignOverrides, workload: string): DefaultRun {
+  const setup = { ...setupOf(overrides, workload, nodes), canSkipFaults: true };
+  const context = contextOf(setup);
+  const faults = basicFaults.flatMap((names) => names.find((name) => allowsFault(name, context)) ?? []);
+  return {
+    ...setup,
+    purpose: 'basic',
+    faults: faults.map((name) => ({ name })),
+    padsValues: workload === manyKeys && !workloadNamed(workload).isOwn,
+    clientsFor: (rate) => loadOf(workload, setup.nodes, rate),
+    load: { ...loadOf(workload, setup.nodes, overrides.settings?.rate), 'time-limit': '10s' },
+  };
+}
+
+const withoutFaults = (run: DefaultRun): DefaultRun => ({
+  ...run,
+  purpose: 'calm',
+  faults: [],
+  load: { ...run.load, 'time-limit': '4s' },
+});
