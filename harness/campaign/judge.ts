@@ -1,6 +1,6 @@
 /** The third step of a campaign: combines its runs and kept findings into one verdict, and explains what it has tolerated. */
 import { faultNameIn, withoutDurations } from '../../nemesis/fault-length.ts';
-import { splitFaults } from '../../nemesis/fault-list.ts';
+import { splitFaults, walkIn, walkName } from '../../nemesis/fault-list.ts';
 import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from '../run/jobs/combine.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { count, counted } from '../support/format.ts';
@@ -44,50 +44,77 @@ export function judgeExecution(executed: ExecutedCampaign): { verdict: ExitOutco
 export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>
   verdict === 'interrupted' ? 'undecided' : verdict;
 
+interface Requirement {
+  readonly key: string;
+  readonly name: string;
+}
+
+/** Each workload of a search must pass under these. Its other faults may pass with any workload. */
+const basicFaults = ['partition', 'kill'];
+
+function faultsOf({ nemesis, skippedFaults = [] }: CampaignRun): string[] {
+  return splitFaults(withoutDurations(nemesis))
+    .map((fault) => walkIn(fault) ?? fault)
+    .filter((fault) => fault !== 'none' && !skippedFaults.some(({ name }) => name === faultNameIn(fault)));
+}
+
 /** Describes each thing that the run was to test. They are equal only for the same system, options and workload. */
-function requirementsOf(run: CampaignRun): { readonly key: string; readonly name: string }[] {
-  const { system, environment, workload, nemesis, skippedFaults = [], setup = {} } = run;
+function ofListedRun(run: CampaignRun): Requirement[] {
+  const { system, environment, workload, setup = {} } = run;
   const settings = Object.entries(setup).sort();
-  const faults = splitFaults(withoutDurations(nemesis)).filter(
-    (fault) => fault !== 'none' && !skippedFaults.some(({ name }) => name === faultNameIn(fault)),
-  );
-  return [workload, ...faults.map((fault) => `${workload} with ${fault}`)].map((name) => ({
+  return [workload, ...faultsOf(run).map((fault) => `${workload} with ${fault}`)].map((name) => ({
     key: JSON.stringify([system, environment, settings, name]),
     name,
   }));
 }
 
-function judged(run: CampaignRun): JudgedRun {
-  const outcome = { verdict: endedAs(run.verdict), doubts: run.doubts ?? [] };
-  const isPass = run.verdict === 'pass' && !run.isTrial;
-  const counts = isPass || (classOf(outcome) === 'thin' && !isCutShort(outcome));
-  return { ...outcome, shown: Object.fromEntries(counts ? requirementsOf(run).map(({ key }) => [key, isPass]) : []) };
+/** Nobody asked for this run's combination, which the search might as well not have drawn. */
+function ofDrawnRun(run: CampaignRun): Requirement[] {
+  const { workload } = run;
+  const faults = faultsOf(run).map((fault) => (faultNameIn(fault) === walkName ? walkName : fault));
+  const names = faults.map((fault) => (basicFaults.includes(fault) ? `${workload} with ${fault}` : fault));
+  return [workload, ...names].map((name) => ({ key: name, name }));
 }
+
+const outcomeOf = ({ verdict, doubts = [] }: CampaignRun): Omit<JudgedRun, 'shown'> => ({
+  verdict: endedAs(verdict),
+  doubts,
+});
 
 export function judgeCampaign(record: CampaignRecord): Judgement {
   const { runs, kept = [], toleratedShare } = record;
-  const byClass = Map.groupBy(runs, (run) => classOf(judged(run)));
-  const { cutShort = [], thin = [] } = Object.groupBy(byClass.get('thin') ?? [], (run) =>
-    isCutShort(judged(run)) ? 'cutShort' : 'thin',
+  const isSearch = record.scope !== undefined;
+  const requirementsOf = isSearch ? ofDrawnRun : ofListedRun;
+  const byClass = Map.groupBy(runs, (run) => classOf(outcomeOf(run)));
+  // One passing run makes up for any number of the former. The latter each need their own, and must be a small share.
+  const { spare = [], thin = [] } = Object.groupBy(byClass.get('thin') ?? [], (run) =>
+    isSearch || isCutShort(outcomeOf(run)) ? 'spare' : 'thin',
   );
+  function judged(run: CampaignRun): JudgedRun {
+    const isPass = run.verdict === 'pass' && !run.isTrial;
+    const shown = isPass || thin.includes(run) ? requirementsOf(run).map(({ key }) => [key, isPass]) : [];
+    return { ...outcomeOf(run), shown: Object.fromEntries(shown) };
+  }
   const maxThin = Math.floor((toleratedShare ?? 0) * runs.length + Number.EPSILON * runs.length);
   const { verdict, unmet } = combine(tallyOf(runs.map(judged)), {
     isComplete: missingRuns(record) <= 0 && !omitsBlindFaults(record),
-    maxThin,
-    required: Object.fromEntries(cutShort.flatMap(requirementsOf).map(({ key }) => [key, 1])),
+    maxThin: isSearch ? Infinity : maxThin,
+    required: Object.fromEntries(spare.flatMap(requirementsOf).map(({ key }) => [key, 1])),
   });
-  const candidates = [...cutShort, ...(thin.length <= maxThin ? thin : [])];
+  const candidates = [...spare, ...(thin.length <= maxThin ? thin : [])];
   const byGap = Map.groupBy(candidates, (run) => requirementsOf(run).find(({ key }) => unmet.includes(key))?.name);
   const tolerated = byGap.get(undefined) ?? [];
   const share = `${Number((100 * (toleratedShare ?? 0)).toPrecision(6))}%`;
   const ofAll = ({ length }: readonly CampaignRun[]): string => `${count(length)} of ${counted(runs.length, 'run')}`;
   const refuse = (some: readonly CampaignRun[] | undefined, why: string): string[] =>
     some?.length ? [`not tolerated: ${counted(some.length, 'undecided run')}, since ${why}`] : [];
+  const whyUnmet = (gap: string): string =>
+    isSearch
+      ? `no run of ${gap} passed; search longer, with --for`
+      : `too few runs of ${gap} passed with the same options`;
   const lines = [
     ...(tolerated.length > 0 ? [`tolerated: ${ofAll(tolerated)} undecided; passing runs tested the same`] : []),
-    ...[...byGap].flatMap(([gap, same]) =>
-      gap ? refuse(same, `too few runs of ${gap} passed with the same options`) : [],
-    ),
+    ...[...byGap].flatMap(([gap, same]) => (gap ? refuse(same, whyUnmet(gap)) : [])),
     ...(toleratedShare === undefined
       ? []
       : [

@@ -100,3 +100,16 @@ test('a search that has omitted its blind faults cannot pass', () => {
   expect(verdictWith([])).toBe('pass');
   expect(verdictWith([{ name: 'kill', reason: 'why', remedy: 'how' }])).toBe('undecided');
 });
+
+test.each([
+  ['whose workload and faults have passed', { ...undecided, setup: { 'option mode': 'b' } }, 'pass'],
+  ['whose pause has passed with another workload', { ...undecided, workload: 'lock' }, 'pass'],
+  ['whose workload has not passed', { ...undecided, workload: 'queue' }, 'undecided'],
+  ['whose workload has not passed under partitions', { ...undecided, nemesis: 'partition' }, 'undecided'],
+  ['whose fault has not passed', { ...undecided, nemesis: 'kill,clock' }, 'undecided'],
+  ['whose fault missed', withDoubt('missed-fault'), 'undecided'],
+  ['that did not recover', withDoubt('no-recovery'), 'undecided'],
+])('in a search, an undecided run %s', (_, run, verdict) => {
+  const others = [{ ...pass, workload: 'lock', nemesis: 'partition,kill' }, run];
+  expect(judgeCampaign({ ...campaign(others, undefined), scope: { allowed: {}, excluded: [] } }).verdict).toBe(verdict);
+});
