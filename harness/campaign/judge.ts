@@ -7,6 +7,7 @@ import { count, counted } from '../support/format.ts';
 import type { PlannedRun } from './plan.ts';
 import { missingRuns, omitsBlindFaults } from './record/gaps.ts';
 import type { CampaignRecord, CampaignRun } from './record/record.ts';
+import { judgedWorkloads } from './record/workloads.ts';
 
 export interface Judgement {
   readonly verdict: ExitOutcome;
@@ -82,7 +83,8 @@ const outcomeOf = ({ verdict, doubts = [] }: CampaignRun): Omit<JudgedRun, 'show
 });
 
 export function judgeCampaign(record: CampaignRecord): Judgement {
-  const { runs, kept = [], toleratedShare } = record;
+  const { kept = [], toleratedShare } = record;
+  const runs = judgedWorkloads(record);
   const isSearch = record.scope !== undefined;
   const requirementsOf = isSearch ? ofDrawnRun : ofListedRun;
   const byClass = Map.groupBy(runs, (run) => classOf(outcomeOf(run)));
@@ -103,9 +105,10 @@ export function judgeCampaign(record: CampaignRecord): Judgement {
   });
   const candidates = [...spare, ...(thin.length <= maxThin ? thin : [])];
   const byGap = Map.groupBy(candidates, (run) => requirementsOf(run).find(({ key }) => unmet.includes(key))?.name);
-  const tolerated = byGap.get(undefined) ?? [];
+  const tolerated = (byGap.get(undefined) ?? []).filter((run) => record.runs.includes(run));
   const share = `${Number((100 * (toleratedShare ?? 0)).toPrecision(6))}%`;
-  const ofAll = ({ length }: readonly CampaignRun[]): string => `${count(length)} of ${counted(runs.length, 'run')}`;
+  const ofAll = ({ length }: readonly CampaignRun[]): string =>
+    `${count(length)} of ${counted(record.runs.length, 'run')}`;
   const refuse = (some: readonly CampaignRun[] | undefined, why: string): string[] =>
     some?.length ? [`not tolerated: ${counted(some.length, 'undecided run')}, since ${why}`] : [];
   const whyUnmet = (gap: string): string =>

@@ -3,6 +3,7 @@
 import { walkBaseFaults, walkName } from '../../../nemesis/fault-list.ts';
 import { resizeName } from '../../../nemesis/faults/resize.ts';
 import { readyTimeoutMs } from '../../environments/catalogue.ts';
+import { rateShareOf } from '../../run/companions/plans.ts';
 import { defaults } from '../../run/plan.ts';
 import type { TrialResult } from '../../store/trial-result.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
@@ -22,8 +23,6 @@ const minStretchedRate = 15;
 const minOperations = { walk: 600, other: 600, basic: 200, calm: 100 };
 /** How many failovers fit into a run: a step of a walk takes about three, and deposing a leader about two. */
 const failoversPerRun = { walk: 16, other: 6, basic: 3, calm: 0 };
-/** The share of the rate that each companion adds. */
-const companionShare = 1 / 3;
 
 const inSeconds = (ms: number): string => `${Math.ceil(ms / 1000)}s`;
 
@@ -87,7 +86,8 @@ export function fitToPace(drawn: DefaultRun, pace: Pace | undefined, overrides: 
   const usualMs = timeLimitMsOf(run);
   // Half, because faults take nodes away, and other runs take CPU time.
   const measuredRates = [pace.base, ...(speed > 1 ? [pace.fast] : [])].map((trial) => trial?.maxRate ?? Infinity);
-  const shares = 1 + companionShare * (run.companions?.length ?? 0);
+  const { length: companions } = run.companions ?? [];
+  const shares = 1 + companions * rateShareOf(companions);
   const maxRate = Math.max(1, Math.floor(Math.min(...measuredRates) / 2 / shares));
   const sized = run.isFailover ? withHold(run, 3 * failoverMs) : run;
   const kind = isWalk(run) ? 'walk' : run.purpose === 'calm' || run.purpose === 'basic' ? run.purpose : 'other';

@@ -20,6 +20,9 @@ const clientsPerNode = 2;
 /** A race takes three clients, besides the background load. */
 const minClients = 6;
 
+/** The rate of each of this many companions, as a share of the main rate. */
+export const rateShareOf = (companions: number): number => Math.min(1 / rateDivisor, maxTotalRate / companions);
+
 export const companionsIn = ({ workload }: Pick<RunRequest, 'workload'>): string[] => workloadsIn(workload).slice(1);
 
 /** @throws UsageError if the workloads cannot share a cluster */
@@ -29,8 +32,7 @@ export function companionPlans(main: RunPlan): RunPlan[] {
   requireSharing(main);
   const { isolation: _, hasShortTimeout: __, workloadOptions: ___, ...shared } = main;
   const { system } = main;
-  const share = Math.min(1 / rateDivisor, maxTotalRate / names.length);
-  const rate = Math.max(Math.min(minRate, main.rate), Math.round(main.rate * share));
+  const rate = Math.max(Math.min(minRate, main.rate), Math.round(main.rate * rateShareOf(names.length)));
   const concurrency = Math.max(minClients, clientsPerNode * clientNodes(system.topology, main.nodes).length);
   return names.map((name) => {
     const fitted = fitToSystem(system, workloadNamed(name));

@@ -113,3 +113,13 @@ test.each([
   const others = [{ ...pass, workload: 'lock', nemesis: 'partition,kill' }, run];
   expect(judgeCampaign({ ...campaign(others, undefined), scope: { allowed: {}, excluded: [] } }).verdict).toBe(verdict);
 });
+
+test('a search does not pass if a workload was thin beside each main one', () => {
+  const checked = { guarantees: [], operations: 1 };
+  const beside = (result: object) => ({ ...pass, companions: [{ workload: 'bank', why: '', checked, ...result }] });
+  const verdictWith = (others: object[]) =>
+    judgeCampaign({ ...campaign(others, undefined), scope: { allowed: {}, excluded: [] } }).verdict;
+  const thin = beside({ verdict: 'undecided', doubts: undecided.doubts });
+  expect(verdictWith([thin, thin])).toBe('undecided');
+  expect(verdictWith([thin, beside({ verdict: 'pass' })])).toBe('pass');
+});
