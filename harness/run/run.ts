@@ -3,7 +3,6 @@
  * phases. `plan.ts` validates the request before, and `stored-run.ts` gives the run a directory and a report.
  */
 
-import { evaluateWithLibrary } from '../../system-under-test/define/direct-evaluation.ts';
 import { watchWarnings } from '../../system-under-test/define/warn-once.ts';
 import { outcomeOf, type RunOutcome, type UncheckedRun } from './check-run.ts';
 import { checkedCompanions, shareClusterState } from './companions/phases.ts';
@@ -34,7 +33,6 @@ export function runUnchecked(options: RunOptions): Promise<UncheckedRun> {
 
 async function runPhases(options: RunOptions): Promise<UncheckedRun> {
   const { driver, plan } = options;
-  using _ = options.environment.isVirtualTime ? evaluateWithLibrary() : undefined;
   const state = new RunState(options);
   await options.persist(recordOf(state));
   const searchLogs = options.realHost?.watchLogs();

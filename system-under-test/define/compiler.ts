@@ -4,7 +4,6 @@ import type { HttpRequest, HttpResponse, Signing } from '../contract/http.ts';
 import type { Json } from '../contract/json.ts';
 import type { MicroOperation } from '../kit/service/command.ts';
 import type { Expression, RequestTemplate } from './common-fields.ts';
-import { type DirectProgram, directProgram, mayEvaluateDirectly, type SyntaxNode } from './direct-evaluation.ts';
 import { hideDerived } from './run-secrets.ts';
 import type { Field, Source } from './source.ts';
 import { transact } from './transact.ts';
@@ -303,16 +302,7 @@ function newProgram(source: string, timeoutMs?: number, onExit?: ExitHook): Prog
     expression.registerFunction(name, (given: unknown, more: unknown) =>
       given === undefined ? undefined : help(given, more),
     );
-  let direct: DirectProgram | undefined;
   return async (context) => {
-    if (mayEvaluateDirectly() && onExit === undefined && context[functionsKey] === undefined) {
-      direct ??= directProgram(expression.ast() as unknown as SyntaxNode, helpers);
-      try {
-        return direct(context);
-      } catch {
-        // The library evaluates the expression, or reports the error.
-      }
-    }
     try {
       return await expression.evaluate(context, context[functionsKey]);
     } catch (error) {
