@@ -81,10 +81,10 @@ function endingLease(script: Script, number: number, end: MeasuredEnd, afterMs: 
   const move = acquire(`${name}${number}`, leaseMs);
 
   /** The last acquire shows whether the holder's request has freed the successor's lock. */
-  const witness = (completed: readonly Completed[]): Round[] => {
+  const witness = (holder: Completed, completed: readonly Completed[]): Round[] => {
     const successor = grantIn(completed);
     if (successor === undefined) return [];
-    return [{ moves: [{ ...move, notBy: successor.process }], isPunctual: true, next: () => [] }];
+    return [{ moves: [{ ...move, notBy: [holder.process, successor.process] }], isPunctual: true, next: () => [] }];
   };
 
   /** Requests take about as long to arrive as the acquire did, so the lease counts from its start. */
@@ -112,7 +112,7 @@ function endingLease(script: Script, number: number, end: MeasuredEnd, afterMs: 
         moves: rivalLags.map((lag) => at(endMs + lag * latencyMs, { ...move, notBy: holder.process })),
         afterMs: before(endMs),
         isPunctual: true,
-        next: witness,
+        next: (completed) => witness(holder, completed),
       },
     ];
   }

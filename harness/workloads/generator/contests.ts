@@ -7,7 +7,7 @@ export interface Move {
   readonly operation: (process: number) => ClientOperation;
   /** Only this client may perform it. If that client has been retired, the move is left out. */
   readonly by?: number;
-  readonly notBy?: number;
+  readonly notBy?: number | readonly number[];
   /** The client waits until then before it sends the request, which is more exact than the start of a round. */
   readonly atNs?: number;
 }
@@ -232,7 +232,8 @@ function assign(
   return moves.flatMap(({ operation, by, notBy, atNs }) => {
     const at = left.findIndex((worker) => {
       const process = context.processOf(worker);
-      return process !== notBy && (by === undefined || process === by);
+      const isBarred = typeof notBy === 'object' ? notBy.includes(process) : process === notBy;
+      return !isBarred && (by === undefined || process === by);
     });
     if (at === -1) return [];
     const delay = atNs !== undefined && { thinkMs: Math.max(0, atNs - context.nowNs) / nsPerMs };
