@@ -308,9 +308,9 @@ export class Execution implements AsyncDisposable {
 
   async #record(run: FinishedRun): Promise<void> {
     const { store, prunesPasses } = this.#settings;
-    const { place, repetition } = this.#plannedRun(run.plan);
+    const { place, repetition, drawn } = this.#plannedRun(run.plan);
     const entry = await campaignRun(store, this.#writer.id, run);
-    if (entry.reached !== undefined) this.#planned.steering?.learn(entry.reached);
+    if (drawn !== undefined) this.#planned.steering?.learn(drawn, entry);
     const stored = prunesPasses && isRun(run.plan) ? await prunedIfPass(store, entry) : entry;
     this.#writer.add({ ...stored, place, repetition }, await companionEntries(store, this.#writer.id, run));
   }

@@ -47,8 +47,9 @@ export interface DefaultRun extends DrawnRun {
   readonly clientsFor?: (rate: number) => Pick<Load, 'concurrency'>;
 }
 
-export const isWalk = (run: DefaultRun): run is DefaultRun & { purpose: 'steps' | 'scenarios' } =>
-  run.purpose === 'steps' || run.purpose === 'scenarios';
+export type DefaultWalk = DefaultRun & { readonly purpose: 'steps' | 'scenarios' };
+
+export const isWalk = (run: DefaultRun): run is DefaultWalk => run.purpose === 'steps' || run.purpose === 'scenarios';
 
 export const timeLimitMsOf = ({ load }: DefaultRun): number =>
   durationMs(load['time-limit'] ?? defaults.timeLimit, 'the time limit of a drawn run');

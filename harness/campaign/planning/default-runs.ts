@@ -48,8 +48,8 @@ const sizeWeights = new Map([
   [4, 1],
   [5, 2],
 ]);
-/** Each costs CPU time, which could go to another cluster. */
-const maxCompanions = 4;
+/** Four raised the CPU time of a walk by three quarters, which could go to another cluster. Scenarios need only one workload. */
+const maxCompanions = { steps: 2, scenarios: 0 };
 const walkMs = 36_000;
 
 class Search {
@@ -161,12 +161,11 @@ class Search {
     const walk = { name: walkName, variant: this.#exploration.variantFor(purpose, nodes) };
     const run = { ...setup, purpose, faults: canWalk ? [walk, ...faults] : faults };
     const choices = possibleCompanions(run, this.#workloads);
-    const weightOf = (name: string): number => (workloadNamed(name).traits?.isBasic ? 2 : 1);
     // One node has no elections to wait for.
     const seconds = nodes === 1 && system.topology === undefined ? 16 : walkMs / 1000;
     return {
       ...run,
-      companions: this.#tried.pickSome(maxCompanions, { subject: 'companion', choices, weightOf }),
+      companions: this.#tried.pickSome(maxCompanions[purpose], { subject: 'companion', choices }),
       clientsFor: (rate) => loadOf(workload, nodes, rate),
       load: { ...loadOf(workload, nodes, this.#overrides.settings?.rate), 'time-limit': `${seconds}s` },
     };

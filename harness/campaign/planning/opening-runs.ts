@@ -13,15 +13,19 @@ const basicFaults = [['partition'], ['kill', 'graceful-restart', 'pause']];
 const nodes = 3;
 
 export function openingRuns(overrides: CampaignOverrides): DefaultRun[] {
-  const runs: DefaultRun[] = [];
-  for (let left = searchedWorkloads(overrides); left[0] !== undefined; ) {
-    const run = withBasicFaults(overrides, left[0]);
-    // One that cannot be a companion has needs of its own, such as a lower speed.
-    const companions = canShare(run.system, workloadNamed(run.workload)) ? possibleCompanions(run, left) : [];
-    runs.push({ ...run, companions });
-    left = left.slice(1).filter((name) => !companions.includes(name));
-  }
+  const runs = basicRuns(overrides, searchedWorkloads(overrides));
   return [...runs.map(withoutFaults), ...runs];
+}
+
+/** As few runs as the workloads need, under the basic faults. */
+export function basicRuns(overrides: CampaignOverrides, workloads: readonly string[]): DefaultRun[] {
+  const [main, ...others] = workloads;
+  if (main === undefined) return [];
+  const run = withBasicFaults(overrides, main);
+  // One that cannot be a companion has needs of its own, such as a lower speed.
+  const companions = canShare(run.system, workloadNamed(main)) ? possibleCompanions(run, others) : [];
+  const rest = others.filter((name) => !companions.includes(name));
+  return [{ ...run, companions }, ...basicRuns(overrides, rest)];
 }
 
 function withBasicFaults(overrides: CampaignOverrides, workload: string): DefaultRun {

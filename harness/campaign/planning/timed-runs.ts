@@ -69,7 +69,7 @@ export class TimedRuns {
     if (this.#steering === undefined || drawn === undefined || !isRun(plan)) return { ...run, unit: { place } };
     const leftMs = fits ? this.#leftMs() : Infinity;
     const loadWithinMs = Math.min(Number.MAX_SAFE_INTEGER, this.#steering.loadWithinMs(plan, leftMs));
-    return { ...run, plan: this.#steering.steer({ drawn, plan }, leftMs), unit: { place, loadWithinMs } };
+    return { ...run, ...this.#steering.steer({ drawn, plan }, leftMs), unit: { place, loadWithinMs } };
   }
 
   /** The runs that must have a result once the campaign has ended. If time is left, it was cut short. */

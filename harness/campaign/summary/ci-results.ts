@@ -24,17 +24,20 @@ export function resultsOf(campaign: FinishedCampaign, planned?: readonly Planned
   const { runs, command, startedAt } = record;
   const gaps = gapsOf(record);
   const pathOf = (id: string): string => relative('', join(store, id));
-  const { tolerated, lines } = judgeCampaign(record);
+  const { verdict: judged, tolerated, lines } = judgeCampaign(record);
   const undecided = runs.filter((run) => endedAs(run.verdict) === 'undecided' && !tolerated.has(run));
   const { suspects = [], others = [] } = Object.groupBy(undecided, (run) =>
     run.doubts?.some(isSuspect) ? 'suspects' : 'others',
   );
+  // A companion that lacks evidence has no case of its own.
+  const isUnexplained = judged === 'undecided' && undecided.length + gaps.length === 0 && lines.length > 0;
+  const unexplained = isUnexplained ? [lines.join('\n')] : [];
   const kept = resultsOfKept(record.kept ?? [], store, new Date(startedAt));
   const cases = runs.map((run) => ({ ...caseOf(run, pathOf), ...(tolerated.has(run) && { isTolerated: true }) }));
   return {
     title: 'faultline campaign',
     startedAt: new Date(startedAt),
-    cases: [...kept.cases, ...cases, ...missingCases(record, planned)],
+    cases: [...kept.cases, ...cases, ...missingCases(record, planned), ...unexplained.map(caseOfEvidence)],
     problems: [
       ...kept.problems,
       ...overview.groups.map((group): CiProblem => {
@@ -49,6 +52,7 @@ export function resultsOf(campaign: FinishedCampaign, planned?: readonly Planned
       }),
       ...suspects.map(problemOfUndecided),
       ...(gaps.length === 0 ? [] : [missing(gaps.join('\n'), command)]),
+      ...unexplained.map((why) => missing(why, command)),
       ...others.map(problemOfUndecided),
     ],
     notes: [...(kept.notes ?? []), ...summarizeAccepted(runs).map((line) => `accepted: ${line}`), ...lines],
@@ -61,6 +65,15 @@ function problemOfUndecided({ system, workload, nemesis, headline, command, doub
   const text = [headline, ...(doubts[0]?.story ?? [])].join('\n');
   return { verdict: 'undecided', title, text, repeat: shellCommand(command) };
 }
+
+const caseOfEvidence = (headline: string): CiCase => ({
+  verdict: 'undecided',
+  group: 'faultline.campaign',
+  name: 'evidence',
+  seconds: 0,
+  headline,
+  details: [],
+});
 
 const missing = (text: string, command: readonly string[]): CiProblem => ({
   verdict: 'undecided',

@@ -77,7 +77,7 @@ const maxUndecidedShown = 5;
 
 /** Empty for a pass, unless `isWhole`. */
 function problemSections({ store, record, overview }: FinishedCampaign, paint: Paint, isWhole: boolean): string[][] {
-  const { tolerated, lines } = judgeCampaign(record);
+  const { verdict, tolerated, lines } = judgeCampaign(record);
   const kept = (record.kept ?? []).filter(({ verdict }) => isWhole || verdict !== 'pass');
   const runs = record.runs.filter((run) => isWhole || !tolerated.has(run));
   const { suspects = [], others = [] } = Object.groupBy(runs, ({ doubts = [] }) =>
@@ -89,7 +89,7 @@ function problemSections({ store, record, overview }: FinishedCampaign, paint: P
     kept.flatMap((result) => keptLines(result, store, paint)),
     failureLines(overview, (id) => reportOf(store, id)),
     suspectLines(suspects, (id) => reportOf(store, id), maxShown),
-    undecided.length + suspects.length === 0
+    undecided.length + suspects.length === 0 && verdict !== 'undecided'
       ? []
       : [...undecided, ...lines.flatMap((line) => wrapText(oneLine(line), width))],
     isWhole ? repeatedLines(record.runs) : [],

@@ -8,6 +8,7 @@ import { isWitness } from './finding-kinds.ts';
 const guarantees: Readonly<Record<string, string>> = {
   'set-full': 'no lost writes',
   'deleted-keys': 'no lost writes',
+  'lost-keys': 'no lost writes',
   'causal-reverse': 'write order',
   'counter-bounds': 'counter bounds',
   'definite-hold': 'exclusive locks',

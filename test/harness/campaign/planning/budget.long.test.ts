@@ -6,6 +6,7 @@ import { defaultBudgetMs } from '../../../../harness/campaign/planning/budget.ts
 import { type AdmittedRun, TimedRuns } from '../../../../harness/campaign/planning/timed-runs.ts';
 import { idOf } from '../../../../harness/run/jobs/job.ts';
 import type { RunPlan } from '../../../../harness/run/plan.ts';
+import { doubt } from '../../../../harness/store/doubts.ts';
 
 const request = { file: undefined, shard: undefined, freshSeed: 1, seed: 1, system: 'etcd' };
 const workloadsOf = ({ plan }: AdmittedRun) => plan.request.workload.split('+');
@@ -100,4 +101,20 @@ test('runs of a given length get the time that they need', () => {
   const pace = paceOf(1000, 500);
   const { runs } = search({ pace, budgetMs: defaultBudgetMs({ ...request, settings }, pace), settings });
   expect(runs.filter(({ plan }) => plan.nemesis.includes('walk')).length).toBeGreaterThan(0);
+});
+
+test('thin workloads of the opening take the place of a walk, until one has been thin twice as the main one', () => {
+  const planned = planCampaign({ ...request, settings: { workloads: ['register', 'set', 'keyspace'] } });
+  const timed = new TimedRuns(planned, () => 300_000, { earlier: new Map() });
+  const resultOf = (workload: string) =>
+    workload === 'set'
+      ? { workload, verdict: 'undecided', doubts: [doubt('few-operations', 'why')], checked: {} }
+      : { workload, verdict: 'pass', checked: {} };
+  const runs = Array.from({ length: 5 }, () => {
+    const run = timed.admit()!;
+    const [main, ...companions] = workloadsOf(run).map(resultOf);
+    planned.steering!.learn(run.drawn!, { ...main, companions } as never);
+    return run.plan.nemesis === 'partition,kill' ? run.plan.request.workload : run.drawn!.purpose;
+  });
+  expect(runs).toEqual(['calm', 'register+set+keyspace', 'set', 'set', expect.not.stringMatching(/^set$/)]);
 });
