@@ -20,6 +20,8 @@ const maxProbes = 4;
 const maxFailures = 40;
 /** In short leases. Such a lease ends during a long outage, and the long one outlasts it. */
 const mediumLease = 3;
+/** A third holder then has a short lease, and so outlives many leases within seconds. */
+const clientsForShortLease = 20;
 
 export const steadyHolders = (options: LeaseContestOptions): Round[] => (options.renews ? [probe(options, 0)] : []);
 
@@ -31,11 +33,16 @@ const byAnyClient = ({ operation }: Move): Move => ({ operation });
  */
 function probe(options: LeaseContestOptions, attempt: number): Round {
   const { series, leaseMs, longLeaseMs } = options;
-  const holders = (prefix: string): Round[] =>
-    [Math.min(mediumLease * leaseMs, longLeaseMs), longLeaseMs].map((ttlMs, at) =>
+  const holders = (prefix: string, workers: number): Round[] =>
+    [
+      Math.min(mediumLease * leaseMs, longLeaseMs),
+      longLeaseMs,
+      ...(workers >= clientsForShortLease ? [leaseMs] : []),
+    ].map((ttlMs, at) =>
       heldLock({ ...options, name: `${prefix}${series}${at}-`, ttlMs, roams: prefix === roamingPrefix }, 0),
     );
-  const again = (): Round[] => (attempt + 1 < maxProbes ? [probe(options, attempt + 1)] : holders(renewedPrefix));
+  const again = (workers: number): Round[] =>
+    attempt + 1 < maxProbes ? [probe(options, attempt + 1)] : holders(renewedPrefix, workers);
   const release = (grant: Completed, then: Round[]): Round => ({
     moves: [asHolder(grant, 'release')],
     next: () => then,
@@ -43,16 +50,18 @@ function probe(options: LeaseContestOptions, attempt: number): Round {
   return {
     moves: [acquire(`${roamingProbePrefix}${series}${attempt}`, leaseMs, 0)],
     afterMs: attempt * retryMs,
-    next(completed) {
+    next(completed, { workers }) {
       const grant = grantIn(completed);
-      if (grant === undefined) return again();
+      if (grant === undefined) return again(workers);
       return {
         moves: [{ ...byAnyClient(renewalOf(grant, options)), notBy: grant.process }],
         isPunctual: true,
-        next: ([renewal], { workers }) =>
+        next: ([renewal]) =>
           release(
             grant,
-            renewal?.result === true ? [...holders(roamingPrefix), ...overtakenRenewals(options, workers)] : again(),
+            renewal?.result === true
+              ? [...holders(roamingPrefix, workers), ...overtakenRenewals(options, workers)]
+              : again(workers),
           ),
       };
     },

@@ -42,9 +42,8 @@ function withBasicFaults(overrides: CampaignOverrides, workload: string): Defaul
   };
 }
 
-const withoutFaults = (run: DefaultRun): DefaultRun => ({
-  ...run,
-  purpose: 'calm',
-  faults: [],
-  load: { ...run.load, 'time-limit': '4s' },
-});
+function withoutFaults(run: DefaultRun): DefaultRun {
+  // A lock must outlive several of its leases.
+  const limit = workloadNamed(run.workload).leaseMs === undefined ? '4s' : '8s';
+  return { ...run, purpose: 'calm', faults: [], load: { ...run.load, 'time-limit': limit } };
+}
