@@ -153,7 +153,8 @@ export class Execution implements AsyncDisposable {
 
   #setBudget(): void {
     const { duration, request } = this.#settings;
-    this.#budgetMs = duration?.ms ?? (this.#planned.isTimed ? defaultBudgetMs(request, this.#pace) : undefined);
+    const { isTimed, sharding } = this.#planned;
+    this.#budgetMs = duration?.ms ?? (isTimed ? defaultBudgetMs(request, this.#pace, sharding?.of) : undefined);
     if (this.#budgetMs !== undefined) this.#timed = new TimedRuns(this.#planned, this.#leftMs, this.#checkpoint);
   }
 

@@ -77,6 +77,10 @@ function ofDrawnRun(run: CampaignRun): Requirement[] {
   return [workload, ...names].map((name) => ({ key: name, name }));
 }
 
+/** A search relies on a companion only under the basic faults. Without faults or in a walk, it is a further chance. */
+const isBystander = ({ isCompanion, nemesis }: CampaignRun): boolean =>
+  isCompanion === true && (nemesis === 'none' || walkIn(nemesis) !== undefined);
+
 const outcomeOf = ({ verdict, doubts = [] }: CampaignRun): Omit<JudgedRun, 'shown'> => ({
   verdict: endedAs(verdict),
   doubts,
@@ -97,13 +101,19 @@ export function judgeCampaign(record: CampaignRecord): Judgement {
     const shown = isPass || thin.includes(run) ? requirementsOf(run).map(({ key }) => [key, isPass]) : [];
     return { ...outcomeOf(run), shown: Object.fromEntries(shown) };
   }
+  const needsMakingUp = (run: CampaignRun): boolean => !isSearch || !isBystander(run);
   const maxThin = Math.floor((toleratedShare ?? 0) * runs.length + Number.EPSILON * runs.length);
   const { verdict, unmet } = combine(tallyOf(runs.map(judged)), {
     isComplete: missingRuns(record) <= 0 && !omitsBlindFaults(record),
     maxThin: isSearch ? Infinity : maxThin,
-    required: Object.fromEntries(spare.flatMap(requirementsOf).map(({ key }) => [key, 1])),
+    required: Object.fromEntries(
+      spare
+        .filter(needsMakingUp)
+        .flatMap(requirementsOf)
+        .map(({ key }) => [key, 1]),
+    ),
   });
-  const candidates = [...spare, ...(thin.length <= maxThin ? thin : [])];
+  const candidates = [...spare.filter(needsMakingUp), ...(thin.length <= maxThin ? thin : [])];
   const byGap = Map.groupBy(candidates, (run) => requirementsOf(run).find(({ key }) => unmet.includes(key))?.name);
   const tolerated = (byGap.get(undefined) ?? []).filter((run) => record.runs.includes(run));
   const share = `${Number((100 * (toleratedShare ?? 0)).toPrecision(6))}%`;

@@ -14,7 +14,7 @@ import { contextOf } from './drawn-run.ts';
 import { openingRuns } from './opening-runs.ts';
 
 /** The last runs may end a little late, and the campaign must still be over in ten minutes. */
-export const maxBudgetMs = 560_000;
+export const maxBudgetMs = 540_000;
 /** On local processes. A simulation searches a reference system far better, so a short campaign is enough. */
 const referenceBudgetMs = 100_000;
 /** A slower system gets the time for this many more starts, failovers and restarts. */
@@ -25,21 +25,23 @@ const runsOfGivenLength = 4;
 /** For a system that starts and fails over at once. The deepest bugs need several elections in a row. */
 function quickBudgetMs(overrides: CampaignOverrides): number {
   const { system, nodes } = setupOf(overrides, '', defaults.nodes);
-  if (hasLeaderAndFollowers(system, nodes) || hasElectingRole(system)) return 300_000;
+  if (hasLeaderAndFollowers(system, nodes) || hasElectingRole(system)) return 450_000;
   return nodes === 1 && system.topology === undefined ? 60_000 : 120_000;
 }
 
-export function defaultBudgetMs(overrides: CampaignOverrides, pace: Pace | undefined): number {
+/** Shards divide the time, except what each needs because the system is slow. */
+export function defaultBudgetMs(overrides: CampaignOverrides, pace: Pace | undefined, shards = 1): number {
   const { startMs = 0, failoverMs = 0, restartMs = 0 } = pace?.base ?? {};
+  const slowMs = rounds * (startMs + failoverMs + restartMs);
   const timeLimit = overrides.settings?.['time-limit'];
-  if (timeLimit === undefined)
-    return rounded(Math.min(maxBudgetMs, leastBudgetMs(overrides) + rounds * (startMs + failoverMs + restartMs)));
+  if (timeLimit === undefined) return rounded(Math.min(maxBudgetMs, leastBudgetMs(overrides) / shards + slowMs));
   const { beforeLoadMs, afterLoadMs } = overheadsAt(pace, false);
   const runMs = beforeLoadMs + durationMs(timeLimit, '--time-limit') + afterLoadMs;
-  return rounded((openingRuns(overrides).length / 2 + runsOfGivenLength) * runMs);
+  const runs = openingRuns(overrides).length / 2 + runsOfGivenLength;
+  return rounded(Math.ceil(runs / shards) * runMs);
 }
 
-const rounded = (ms: number): number => 5000 * Math.round(ms / 5000);
+const rounded = (ms: number): number => 5000 * Math.ceil(ms / 5000);
 
 function leastBudgetMs(overrides: CampaignOverrides): number {
   const quickMs = quickBudgetMs(overrides);
@@ -50,7 +52,7 @@ function leastBudgetMs(overrides: CampaignOverrides): number {
 }
 
 /** A machine with two cores executes about this many runs at once. */
-const usualJobs = 3;
+const usualJobs = 2;
 
 /** The runs that such a machine has time for. A simulation takes exactly these, and `--plan` lists them. */
 export function expectedRuns(overrides: CampaignOverrides, seed: number, factor = 1): DefaultRun[] {

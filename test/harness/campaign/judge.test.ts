@@ -121,5 +121,6 @@ test('a search does not pass if a workload was thin beside each main one', () =>
     judgeCampaign({ ...campaign(others, undefined), scope: { allowed: {}, excluded: [] } }).verdict;
   const thin = beside({ verdict: 'undecided', doubts: undecided.doubts });
   expect(verdictWith([thin, thin])).toBe('undecided');
+  expect(verdictWith([{ ...thin, nemesis: 'random-walk,kill' }])).toBe('pass');
   expect(verdictWith([thin, beside({ verdict: 'pass' })])).toBe('pass');
 });
