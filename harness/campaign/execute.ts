@@ -130,7 +130,7 @@ export class Execution implements AsyncDisposable {
     const note = terminal.printJson ? () => undefined : terminal.log;
     if (needsTrial(request)) await this.#fitToTrials(scope, note);
     if (this.#budgetMs === undefined || this.#signal.aborted) return;
-    note(`the search will end after ${formatDuration(this.#budgetMs * nsPerMs)} in all; --for sets another time`);
+    note(`the search will end after ${formatDuration(this.#budgetMs * nsPerMs)} in all`);
   }
 
   async #fitToTrials(scope: CampaignScope, note: (line: string) => void): Promise<void> {

@@ -123,7 +123,7 @@ export function judgeCampaign(record: CampaignRecord): Judgement {
     some?.length ? [`not tolerated: ${counted(some.length, 'undecided run')}, since ${why}`] : [];
   const whyUnmet = (gap: string): string =>
     isSearch
-      ? `no run of ${gap} passed; search longer, with --for`
+      ? `no run of ${gap} passed; let the campaign run longer`
       : `too few runs of ${gap} passed with the same options`;
   const lines = [
     ...(tolerated.length > 0 ? [`tolerated: ${ofAll(tolerated)} undecided; passing runs tested the same`] : []),
