@@ -67,7 +67,7 @@ export class PublishedPorts {
     if (!host.startsWith('127.') || (await (relayAt(host) ?? relayAt(anyAddress))) === undefined) return undefined;
     return new Promise((resolve) => {
       // Whatever this process read would be lost.
-      const socket = new net.Socket({ noDelay: true }).pause();
+      const socket = new net.Socket().setNoDelay().pause();
       socket.on('error', () => resolve(undefined)).connect(port, host, () => resolve(socket));
     });
   }
