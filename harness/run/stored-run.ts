@@ -45,17 +45,16 @@ const maxConfirmedCompanions = 3;
  */
 export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   const first = await runOnce({ ...work, checksCompanions: work.schedule === undefined && !work.isProvisional });
-  const main = await confirmed(work, first);
   const { companions } = first.record;
-  if (companions === undefined) return main;
+  if (companions === undefined) return confirmed(work, first);
 
-  const companionRuns: StoredRun[] = [];
-  for (const { directory, ...outcome } of first.ofCompanions ?? []) {
-    const stored = await finish(work, directory, outcome, first.directory);
-    const isProven = [main, ...companionRuns].some(({ verdict }) => verdict.verdict === 'violation');
-    const isDue = !isProven && companionRuns.length < maxConfirmedCompanions;
-    companionRuns.push(isDue ? await confirmed(work, stored) : stored);
-  }
+  // All are stored first, because a confirmation takes long, and can fail.
+  const runs = [first];
+  for (const { directory, ...outcome } of first.ofCompanions ?? [])
+    runs.push(await finish(work, directory, outcome, first.directory));
+  for (const [at, run] of runs.slice(0, 1 + maxConfirmedCompanions).entries())
+    if (!runs.some(({ verdict }) => verdict.verdict === 'violation')) runs[at] = await confirmed(work, run);
+  const [main = first, ...companionRuns] = runs;
   const all = { ...main, record: { ...main.record, companions }, companionRuns };
   const { dir, report } = decisiveRun(summarise(all));
   if (companionRuns.length > 0 && report !== '') await markLatest(work.store, dir);

@@ -35,7 +35,7 @@ const fill = (series: string, operations: number): Generator => ({
     const age = random() < 0.3 ? 0 : integer(random, 0, Math.min(newest + 1, registersAlive));
     const key = `a${series}${newest - age}`;
     const isWrite = random() < (age === 0 ? 0.5 : 0.15);
-    const operation: ClientOperation = isWrite ? { f: 'write', key, value: operations } : { f: 'read', key };
+    const operation: ClientOperation = isWrite ? { f: 'write', key, value: operations + 1 } : { f: 'read', key };
     return { kind: 'operation', worker: free[0]!, operation, rest: fill(series, operations + 1) };
   },
   update() {

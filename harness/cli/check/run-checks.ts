@@ -1,9 +1,11 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join, relative } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Checker } from '../../../checkers/checker.ts';
 import type { LinearizabilityChecker } from '../../../checkers/linearizability/checker.ts';
 import type { IsolationChecker } from '../../../checkers/transactions/checker.ts';
+import { undecided } from '../../../checkers/verdict.ts';
 import { files } from '../../store/names.ts';
 import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -47,9 +49,46 @@ export async function checksOfRun(path: string, isolation?: string): Promise<rea
     );
   const { atIsolation } = await import('../../workloads/isolation.ts');
   const { atReads } = await import('../../workloads/weak-reads.ts');
+  const names = await readdir(directory);
+  const { workloads } = await import('../../workloads/built-in.ts');
+  const fileOf = ({ name }: Workload): string => files.ofCompanion(name, files.history);
+  const companions = workloads.filter((one) => names.includes(fileOf(one)));
+  const companion = companions.find((one) => fileOf(one) === basename(path));
+  if (companion !== undefined) return await checksOfCompanion(companion, run.record, isolation);
   const promised = atReads(await workloadOf(run.record, directory), run.record.reads);
   const workload = atIsolation(promised, isolation ?? run.record.isolation);
-  return [...(await checksOf(workload, [])), await runCheckOf(directory, run.record, workload)];
+  const open = companions.filter(({ name }) => !isSettled(name, run.record)).map(fileOf);
+  const reminders = open.length === 0 ? [] : [reminderOf(open)];
+  return [...(await checksOf(workload, reminders)), await runCheckOf(directory, run.record, workload)];
+}
+
+/** The run's record has the isolation level only of its main workload. @throws UsageError */
+async function checksOfCompanion(
+  named: Workload,
+  run: RunRecord,
+  isolation?: string,
+): Promise<readonly PropertyCheck[]> {
+  const [{ atIsolation, isolationOf }, { atReads }, { workloadCoverage }] = await Promise.all([
+    import('../../workloads/isolation.ts'),
+    import('../../workloads/weak-reads.ts'),
+    import('../../run/verdict/workload-coverage.ts'),
+  ]);
+  if (isolation === undefined && isolationOf(named) !== undefined)
+    throw new UsageError(`the history of the companion '${named.name}' requires --isolation, with the system's level`);
+  const workload = atIsolation(atReads(named, run.reads), isolation);
+  return await checksOf(workload, [workloadCoverage(workload)]);
+}
+
+/** False if the companion had a problem, or the run ended before its check. */
+function isSettled(name: string, { companions = [] }: RunRecord): boolean {
+  const result = companions.find(({ workload }) => workload === name);
+  return result !== undefined && result.verdict !== 'violation' && result.doubts.every((one) => one.class === 'thin');
+}
+
+function reminderOf(histories: readonly string[]): Checker {
+  const name = 'companions';
+  const why = `other workloads of this run did not pass; check ${histories.join(', ')} too`;
+  return { name, check: () => ({ checker: name, verdict: undecided(why) }) };
 }
 
 async function runCheckOf(directory: string, run: RunRecord, workload: Workload): Promise<PropertyCheck> {

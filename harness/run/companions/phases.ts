@@ -27,7 +27,6 @@ export const checkedCompanions = ({ options, companions }: RunState): readonly R
 
 /** Each workload has its own incidents of these kinds. All others concern the cluster. */
 const ofWorkload: readonly Incident['kind'][] = [
-  'old-data',
   'stayed-down',
   'final-timeout',
   'final-stall',

@@ -21,6 +21,7 @@ import { overallResult, summarise } from '../../../../harness/store/run-summary.
 import { storedRuns } from '../../../../harness/store/stored-runs.ts';
 import { workloadsFor } from '../../../../harness/workloads/catalogue.ts';
 import { canShare, joinWorkloads } from '../../../../harness/workloads/sharing.ts';
+import { faultline } from '../../../support/command-line.ts';
 import { simulate } from '../../environments/simulation.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultline-companions-'));
@@ -69,6 +70,13 @@ describe('a violation that only a companion sees', () => {
     main = await runAndStore({ plan: plan(request), store, signal, quiet: true });
     found = main.companionRuns![0]!;
     result = { startedAt: new Date(0).toISOString(), wallMs: 1, result: { kind: 'summary', summary: summarise(main) } };
+  });
+
+  test('keeps a later check of the main history from passing, and is found again in its own', async () => {
+    const ofMain = await faultline('check', main.directory);
+    expect([ofMain.code, ofMain.stdout]).toEqual([2, expect.stringContaining('companion-listing-history.jsonl')]);
+    const check = (name: string) => faultline('check', join(main.directory, files.ofCompanion(name, files.history)));
+    expect([(await check('listing')).code, (await check('set')).code]).toEqual([1, 0]);
   });
 
   test('is a stored run of that workload, and decides the result', async () => {
