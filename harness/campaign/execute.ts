@@ -125,7 +125,9 @@ export class Execution implements AsyncDisposable {
   async fitToSystem(): Promise<void> {
     const { request, terminal } = this.#settings;
     const { scope } = this.#planned;
-    this.#beganMs = monotonicMs() - this.#checkpoint.earlierMs;
+    const { choices, startedAt, earlierMs } = this.#checkpoint;
+    choices.preparationMs ??= now().getTime() - startedAt.getTime();
+    this.#beganMs = monotonicMs() - Math.max(0, earlierMs - Number(choices.preparationMs));
     if (scope === undefined || this.#found.signal.aborted) return;
     const note = terminal.printJson ? () => undefined : terminal.log;
     if (needsTrial(request)) await this.#fitToTrials(scope, note);
@@ -179,9 +181,14 @@ export class Execution implements AsyncDisposable {
       signal: this.#signal,
       // An accepted violation must not end a run.
       stopOnViolation: stopsOnViolation && !this.#kept.hasAccepted,
+      reportsEachCompanion: this.#kept.hasAccepted,
       triage: (run) => this.#kept.triage(run, this.#signal),
       onStart: (plan) => this.#onStart(plan, progress),
-      onEnd: (run, replaces) => this.#onEnd(run, replaces, progress),
+      onEnd: (run, replaces) => {
+        this.#onEnd(run, replaces, progress);
+        // The next run depends on this one's entry. An error is thrown after the last run.
+        return this.#writing.catch(() => undefined);
+      },
       // A worker executes the jobs of other commands too, so no run is alone there.
       onOverload: machines.isLocal ? progress.overload : undefined,
       toleratesThin: this.#planned.isTimed,
@@ -313,7 +320,8 @@ export class Execution implements AsyncDisposable {
     const entry = await campaignRun(store, this.#writer.id, run);
     if (drawn !== undefined) this.#planned.steering?.learn(drawn, entry);
     const stored = prunesPasses && isRun(run.plan) ? await prunedIfPass(store, entry) : entry;
-    this.#writer.add({ ...stored, place, repetition }, await companionEntries(store, this.#writer.id, run));
+    const position = { place, repetition, ...(drawn?.isHurried && { isHurried: true as const }) };
+    this.#writer.add({ ...stored, ...position }, await companionEntries(store, this.#writer.id, run));
   }
 
   #progressOf(plans: readonly JobPlan[]): Progress {

@@ -2,6 +2,7 @@
 import { faultNameIn, withoutDurations } from '../../nemesis/fault-length.ts';
 import { splitFaults, walkIn, walkName } from '../../nemesis/fault-list.ts';
 import { classOf, combine, isCutShort, type JudgedRun, tallyOf } from '../run/jobs/combine.ts';
+import { blamesOverload } from '../store/doubts.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { count, counted } from '../support/format.ts';
 import type { PlannedRun } from './plan.ts';
@@ -69,17 +70,19 @@ function ofListedRun(run: CampaignRun): Requirement[] {
   }));
 }
 
-/** Nobody asked for this run's combination, which the search might as well not have drawn. */
+/** Nobody asked for this run's combination, so each of its parts may have passed in another run. */
 function ofDrawnRun(run: CampaignRun): Requirement[] {
-  const { workload } = run;
+  const { workload, nodes, setup = {}, isCompanion } = run;
   const faults = faultsOf(run).map((fault) => (faultNameIn(fault) === walkName ? walkName : fault));
-  const names = faults.map((fault) => (basicFaults.includes(fault) ? `${workload} with ${fault}` : fault));
-  return [workload, ...names].map((name) => ({ key: name, name }));
+  const ofFaults = faults.map((fault) => (basicFaults.includes(fault) ? `${workload} with ${fault}` : fault));
+  const settings = Object.entries(setup).map(([name, value]) => `${name}=${value}`);
+  const ofCluster = isCompanion ? [] : [...settings, ...(nodes === undefined ? [] : [counted(nodes, 'node')])];
+  return [workload, ...ofFaults, ...ofCluster].map((name) => ({ key: name, name }));
 }
 
-/** A search relies on a companion only under the basic faults. Without faults or in a walk, it is a further chance. */
-const isBystander = ({ isCompanion, nemesis }: CampaignRun): boolean =>
-  isCompanion === true && (nemesis === 'none' || walkIn(nemesis) !== undefined);
+/** A search does not rely on a run that its end has hurried, nor on a companion without faults or in a walk. */
+const isOptional = ({ isHurried, isCompanion, nemesis }: CampaignRun): boolean =>
+  isCompanion ? nemesis === 'none' || walkIn(nemesis) !== undefined : isHurried === true;
 
 const outcomeOf = ({ verdict, doubts = [] }: CampaignRun): Omit<JudgedRun, 'shown'> => ({
   verdict: endedAs(verdict),
@@ -94,28 +97,24 @@ export function judgeCampaign(record: CampaignRecord): Judgement {
   const byClass = Map.groupBy(runs, (run) => classOf(outcomeOf(run)));
   // One passing run makes up for any number of the former. The latter each need their own, and must be a small share.
   const { spare = [], thin = [] } = Object.groupBy(byClass.get('thin') ?? [], (run) =>
-    isSearch || isCutShort(outcomeOf(run)) ? 'spare' : 'thin',
+    (isSearch && !blamesOverload(run.doubts)) || isCutShort(outcomeOf(run)) ? 'spare' : 'thin',
   );
   function judged(run: CampaignRun): JudgedRun {
     const isPass = run.verdict === 'pass' && !run.isTrial;
     const shown = isPass || thin.includes(run) ? requirementsOf(run).map(({ key }) => [key, isPass]) : [];
     return { ...outcomeOf(run), shown: Object.fromEntries(shown) };
   }
-  const needsMakingUp = (run: CampaignRun): boolean => !isSearch || !isBystander(run);
+  const needed = spare.filter((run) => !isSearch || !isOptional(run));
   const maxThin = Math.floor((toleratedShare ?? 0) * runs.length + Number.EPSILON * runs.length);
   const { verdict, unmet } = combine(tallyOf(runs.map(judged)), {
     isComplete: missingRuns(record) <= 0 && !omitsBlindFaults(record),
-    maxThin: isSearch ? Infinity : maxThin,
-    required: Object.fromEntries(
-      spare
-        .filter(needsMakingUp)
-        .flatMap(requirementsOf)
-        .map(({ key }) => [key, 1]),
-    ),
+    maxThin: maxThin + spare.filter((run) => !isCutShort(outcomeOf(run))).length,
+    required: Object.fromEntries(needed.flatMap(requirementsOf).map(({ key }) => [key, 1])),
   });
-  const candidates = [...spare.filter(needsMakingUp), ...(thin.length <= maxThin ? thin : [])];
+  const candidates = [...needed, ...(thin.length <= maxThin ? thin : [])];
   const byGap = Map.groupBy(candidates, (run) => requirementsOf(run).find(({ key }) => unmet.includes(key))?.name);
-  const tolerated = (byGap.get(undefined) ?? []).filter((run) => record.runs.includes(run));
+  const optional = spare.filter((run) => !needed.includes(run));
+  const tolerated = [...optional, ...(byGap.get(undefined) ?? [])].filter((run) => record.runs.includes(run));
   const share = `${Number((100 * (toleratedShare ?? 0)).toPrecision(6))}%`;
   const ofAll = ({ length }: readonly CampaignRun[]): string =>
     `${count(length)} of ${counted(record.runs.length, 'run')}`;
@@ -125,8 +124,10 @@ export function judgeCampaign(record: CampaignRecord): Judgement {
     isSearch
       ? `no run of ${gap} passed; let the campaign run longer`
       : `too few runs of ${gap} passed with the same options`;
+  const whyTolerated = isSearch ? 'they count as not tested' : 'passing runs tested the same';
   const lines = [
-    ...(tolerated.length > 0 ? [`tolerated: ${ofAll(tolerated)} undecided; passing runs tested the same`] : []),
+    ...(tolerated.length > 0 ? [`tolerated: ${ofAll(tolerated)} undecided; ${whyTolerated}`] : []),
+    ...(isSearch && toleratedShare === undefined ? refuse(thin, 'the machine was too busy to tell') : []),
     ...[...byGap].flatMap(([gap, same]) => (gap ? refuse(same, whyUnmet(gap)) : [])),
     ...(toleratedShare === undefined
       ? []

@@ -3,9 +3,10 @@ import { hasVirtualTime } from '../../environments/catalogue.ts';
 import { classOf } from '../../run/jobs/combine.ts';
 import { type Executor, keyOf, type WorkUnit } from '../../run/jobs/job.ts';
 import { type RunUnit, summaryIn } from '../../run/jobs/run-unit.ts';
+import { blamesOverload } from '../../store/doubts.ts';
 import type { FirstAttempt, RunSummary } from '../../store/run-summary.ts';
 import { isExclusive, isRun, type JobPlan } from '../planning/job-plan.ts';
-import { type FinishedRun, finishedRun, outcomeOf, runsOfCluster } from './finished-run.ts';
+import { type FinishedRun, finishedRun, isFinding, outcomeOf, runsOfCluster } from './finished-run.ts';
 
 export interface DispatchOptions {
   readonly executor: Pick<Executor, 'capacity' | 'run' | 'withdraw'>;
@@ -14,11 +15,13 @@ export interface DispatchOptions {
   readonly signal: AbortSignal;
   /** Each run ends at its first violation, unless it is simulated and must stay repeatable. */
   readonly stopOnViolation?: boolean;
+  /** See `RunUnit`. */
+  readonly reportsEachCompanion?: boolean;
   /** Asked before a run joins `active` others, until it resolves to true. See `hasIdleCpu`. */
   readonly hasRoom?: ((active: number, plan: JobPlan, totalRunMs: number) => Promise<boolean>) | undefined;
   /** The most runs at once while this one executes. The executor's capacity applies too. */
   readonly maxActive?: ((plan: JobPlan) => number) | undefined;
-  /** Asked for another run whenever none is waiting, until it returns undefined. */
+  /** Asked for another run whenever none is waiting. If it has none, it is asked again after each `onEnd` has resolved. */
   readonly more?: (() => JobPlan | undefined) | undefined;
   /** Asked once there is room for that run, which may be much later. Returns the run that starts in its place, if any. */
   readonly admit?: (() => { readonly plan: JobPlan; readonly unit: Partial<RunUnit> } | undefined) | undefined;
@@ -26,7 +29,7 @@ export interface DispatchOptions {
   /** Adds `FinishedRun.triage`. The run keeps its place meanwhile, because that takes replays. */
   readonly triage?: (run: FinishedRun) => Promise<FinishedRun>;
   /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
-  readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
+  readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => unknown;
   /** If set, it replaces `onEnd` for a run that an overload left undecided. That run is repeated once, alone. */
   readonly onOverload?: ((first: FinishedRun) => void) | undefined;
   /** Other runs make up for one that has only too little evidence, so it is not repeated. */
@@ -54,9 +57,9 @@ export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchO
     for (const own of run.companionRuns ?? []) companionRuns.push(await options.triage(own));
     return { ...(await options.triage(run)), ...(run.companionRuns && { companionRuns }) };
   };
-  const end = (run: FinishedRun): void => {
+  const end = async (run: FinishedRun): Promise<void> => {
     ended.push(run);
-    options.onEnd(run);
+    await options.onEnd(run);
   };
 
   const admit = (waiting: Job): Job | undefined => {
@@ -71,10 +74,10 @@ export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchO
   await startEach(jobs, admit, options, async (job) => {
     const first = await execute(job);
     const summary = summaryIn(first);
-    const isTolerated = options.toleratesThin && classOf(outcomeOf(first)) === 'thin';
     // A repetition would discard what the companions have found.
-    const isFinal = isTolerated || signal.aborted || first.companionRuns !== undefined;
-    if (onOverload === undefined || summary?.overload === undefined || isFinal) return end(first);
+    const isFinal = signal.aborted || first.companionRuns !== undefined;
+    if (onOverload === undefined || summary === undefined || isFinal || !isSpoiled(first, summary, options))
+      return end(first);
     overloaded.push({ job, first, summary });
     onOverload(first);
   });
@@ -83,7 +86,7 @@ export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchO
     const unit = { ...job.unit, isRepetition: true } as const;
     const second = signal.aborted ? undefined : await execute({ plan: job.plan, unit });
     const isCutShort = second === undefined || (signal.aborted && !hasViolation(second));
-    end(isCutShort ? first : { ...second, firstAttempt: firstAttemptOf(summary) });
+    await end(isCutShort ? first : { ...second, firstAttempt: firstAttemptOf(summary) });
   }
 
   const { violations, doubt } = await executor.withdraw();
@@ -99,6 +102,14 @@ export async function dispatchJobs(plans: readonly JobPlan[], options: DispatchO
   }
   if (doubt !== undefined) options.onDoubt?.(doubt);
   return ended;
+}
+
+/** Whether an overload may have left the run undecided. The doubt `overload` can also hide a defect. */
+function isSpoiled(run: FinishedRun, summary: RunSummary, { toleratesThin }: DispatchOptions): boolean {
+  const outcome = outcomeOf(run);
+  if (isFinding(outcome)) return summary.overload !== undefined;
+  if ([outcome, ...(summary.companions ?? [])].some(({ doubts }) => blamesOverload(doubts))) return true;
+  return summary.overload !== undefined && !(toleratesThin && classOf(outcome) === 'thin');
 }
 
 /** Resolves when every job that was started has ended. */
@@ -124,7 +135,7 @@ async function startEach(
   while (!signal.aborted) {
     const next = waiting.length === 0 ? more?.() : undefined;
     if (next !== undefined) waiting.push({ plan: next, unit: unitOf(next, 0, options) });
-    if (waiting.length === 0) break;
+    if (waiting.length + active.size === 0) break;
     const isClusterInUse = [...active.keys()].some(({ plan }) => isExclusive(plan));
     const job = waiting.find(({ plan }) => !isClusterInUse || !isExclusive(plan));
     const isAtLimit = ({ plan }: Job): boolean => active.size >= Math.min(capacity, maxActive(plan));
@@ -139,8 +150,8 @@ async function startEach(
       (await Promise.race([hasRoom(active.size, job.plan, updateRunTime()), ...active.values()]));
     if (mayStart !== true || signal.aborted) continue;
     const started = admit(job);
-    if (started === undefined) break;
     waiting.splice(waiting.indexOf(job), 1);
+    if (started === undefined) continue;
     updateRunTime();
     active.set(
       started,
@@ -153,13 +164,15 @@ async function startEach(
   await Promise.all(active.values());
 }
 
-function unitOf(plan: JobPlan, place: number, { id: campaign, stopOnViolation }: DispatchOptions): WorkUnit | RunUnit {
+function unitOf(plan: JobPlan, place: number, options: DispatchOptions): WorkUnit | RunUnit {
+  const { id: campaign, stopOnViolation, reportsEachCompanion } = options;
   if (!isRun(plan)) return { kind: plan.jobKind.name, request: plan.request, place };
   return {
     kind: 'run',
     request: plan.request,
     ...(campaign !== undefined && { campaign }),
     place,
+    ...(reportsEachCompanion && { reportsEachCompanion }),
     ...(stopOnViolation && !hasVirtualTime(plan.environment) && { stopOnViolation }),
   };
 }

@@ -13,14 +13,17 @@ import type { CampaignOverrides } from '../planning/campaign-file.ts';
 import { type DefaultRun, isWalk, setupOf, timeLimitMsOf } from '../planning/default-matrix.ts';
 import { contextOf } from '../planning/drawn-run.ts';
 import { affordableSpeed } from './choose-speed.ts';
+import { durationAt } from './estimate.ts';
 import { isBlind, networkOf, type Pace, trialNodes } from './pace.ts';
 
 /** In real time. A client must be able to use a lock, and to renew it. */
 const minLeaseMs = 250;
 /** A run that is made longer keeps its number of operations, down to this rate. */
 const minStretchedRate = 15;
-/** A run of a system that cannot keep the rate still has this many. */
-const minOperations = { walk: 600, other: 600, basic: 200, calm: 100 };
+/** A run of a system that cannot keep the rate still has this many. In the opening, each workload does. */
+const minOperations = { walk: 600, other: 600, basic: 180, calm: 50 };
+/** The highest rate of a single workload. */
+const usualMaxRate = 150;
 /** How many failovers fit into a run: a step of a walk takes about three, and deposing a leader about two. */
 const failoversPerRun = { walk: 16, other: 6, basic: 3, calm: 0 };
 
@@ -45,14 +48,6 @@ function speedOf(run: DefaultRun, { base, fast }: Pace, overrides: CampaignOverr
   return Math.max(1, Math.min(fast.speed, Math.floor(maxSpeed)));
 }
 
-/** A duration is a wait, which shrinks with the speed, and work, which does not. Two trials determine both. */
-function durationAt(speed: number, figure: 'startMs' | 'restartMs' | 'failoverMs', { base, fast }: Pace): number {
-  const baseMs = base[figure] ?? 0;
-  if (fast === undefined) return baseMs;
-  const share = (1 - 1 / speed) / (1 - 1 / fast.speed);
-  return baseMs + share * ((fast[figure] ?? baseMs) - baseMs);
-}
-
 /** A walk needs one of the faults that its steps are made of. */
 function withoutBlindFaults(run: DefaultRun, { base: { blind = [] } }: Pace): DefaultRun {
   const rest = run.faults.filter(({ name }) => !isBlind(name, blind));
@@ -61,6 +56,20 @@ function withoutBlindFaults(run: DefaultRun, { base: { blind = [] } }: Pace): De
   if (rest.length === run.faults.length) return run;
   const canWalk = rest.some(({ name }) => walkBaseFaults.includes(name));
   return { ...run, faults: rest.filter(({ name }) => canWalk || name !== walkName) };
+}
+
+const leastShareOf = ({ companions = [] }: DefaultRun): number =>
+  companions.length === 0 ? 1 : rateShareOf(companions.length);
+
+/** For the main workload. Infinite if the trials give no reason for a limit. */
+function maxRateOf(run: DefaultRun, { base, fast }: Pace, speed: number): number {
+  // Half, because faults take nodes away, and other runs take CPU time.
+  const measured = Math.min(base.maxRate ?? Infinity, (speed > 1 && fast?.maxRate) || Infinity) / 2;
+  const { length: companions } = run.companions ?? [];
+  if (companions === 0) return Math.max(1, Math.floor(measured));
+  // Together they send more than a trial did. Even a server that executes one request at a time sustains this.
+  const safe = Math.max(usualMaxRate, 1000 / (base.latencyMs ?? 0));
+  return Math.max(1, Math.floor(Math.min(measured, safe) / (1 + companions * leastShareOf(run))));
 }
 
 export function fitToPace(drawn: DefaultRun, pace: Pace | undefined, overrides: CampaignOverrides): DefaultRun {
@@ -84,16 +93,12 @@ export function fitToPace(drawn: DefaultRun, pace: Pace | undefined, overrides: 
 
   const { rate: usualRate = defaults.rate } = run.load;
   const usualMs = timeLimitMsOf(run);
-  // Half, because faults take nodes away, and other runs take CPU time.
-  const measuredRates = [pace.base, ...(speed > 1 ? [pace.fast] : [])].map((trial) => trial?.maxRate ?? Infinity);
-  const { length: companions } = run.companions ?? [];
-  const shares = 1 + companions * rateShareOf(companions);
-  const maxRate = Math.max(1, Math.floor(Math.min(...measuredRates) / 2 / shares));
+  const maxRate = maxRateOf(run, pace, speed);
   const sized = run.isFailover ? withHold(run, 3 * failoverMs) : run;
   const kind = isWalk(run) ? 'walk' : run.purpose === 'calm' || run.purpose === 'basic' ? run.purpose : 'other';
   const neededMs = Math.max(
     failoversPerRun[kind] * failoverMs + (kind === 'walk' ? 4 * restartMs : 0),
-    (1000 * minOperations[kind]) / maxRate,
+    (1000 * minOperations[kind]) / (maxRate * (kind === 'walk' ? 1 : leastShareOf(run))),
   );
   const isStretched = neededMs > usualMs && !run.isFailover && settings?.['time-limit'] === undefined;
   const stretchedRate =

@@ -3,20 +3,21 @@ import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 import { resizeName } from '../../../nemesis/faults/resize.ts';
 import { lingeringLeader } from '../../../nemesis/scenarios/lingering-leader.ts';
 import { hasStockPorts } from '../../config/networks.ts';
+import { declaredSystem } from '../../config/systems.ts';
 import { hasVirtualTime } from '../../environments/catalogue.ts';
+import { defaults } from '../../run/plan.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { allowsFault } from '../../workloads/exclusions.ts';
 import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
 import type { CampaignOverrides } from './campaign-file.ts';
 import { type DefaultRun, matrixRuns, matrixWorkloads, setupOf } from './default-matrix.ts';
 import { contextOf } from './drawn-run.ts';
+import { searchedWorkloads } from './searched-workloads.ts';
+import { searchedSizes } from './sizes.ts';
 
-/** `workloads` and `sizes` are those of the search. */
-export function aimedRuns(
-  overrides: CampaignOverrides,
-  workloads: readonly string[],
-  sizes: readonly number[],
-): DefaultRun[] {
+export function aimedRuns(overrides: CampaignOverrides): DefaultRun[] {
+  const workloads = searchedWorkloads(overrides);
+  const sizes = searchedSizes(declaredSystem(overrides.system ?? defaults.system));
   const basic = workloads.find((name) => workloadNamed(name).traits?.isBasic) ?? workloads[0];
   return [
     ...leaderRuns(overrides, workloads, Math.min(...sizes.filter((size) => size >= 3))),

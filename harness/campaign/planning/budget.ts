@@ -35,7 +35,7 @@ export function defaultBudgetMs(overrides: CampaignOverrides, pace: Pace | undef
   const slowMs = rounds * (startMs + failoverMs + restartMs);
   const timeLimit = overrides.settings?.['time-limit'];
   if (timeLimit === undefined) return rounded(Math.min(maxBudgetMs, leastBudgetMs(overrides) / shards + slowMs));
-  const { beforeLoadMs, afterLoadMs } = overheadsAt(pace, false);
+  const { beforeLoadMs, afterLoadMs } = overheadsAt(pace);
   const runMs = beforeLoadMs + durationMs(timeLimit, '--time-limit') + afterLoadMs;
   const runs = openingRuns(overrides).length / 2 + runsOfGivenLength;
   return rounded(Math.ceil(runs / shards) * runMs);
@@ -57,7 +57,7 @@ const usualJobs = 2;
 /** The runs that such a machine has time for. A simulation takes exactly these, and `--plan` lists them. */
 export function expectedRuns(overrides: CampaignOverrides, seed: number, factor = 1): DefaultRun[] {
   const budgetMs = hasVirtualTime(overrides.environment) ? quickBudgetMs(overrides) : leastBudgetMs(overrides);
-  const { beforeLoadMs, afterLoadMs } = overheadsAt(undefined, false);
+  const { beforeLoadMs, afterLoadMs } = overheadsAt();
   const runs: DefaultRun[] = [];
   let leftMs = factor * usualJobs * budgetMs;
   for (const run of searchRuns(overrides, seed)) {

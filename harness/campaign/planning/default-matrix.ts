@@ -37,6 +37,10 @@ export interface DefaultRun extends DrawnRun {
   readonly isFailover?: true;
   /** In a search: an opening run without faults or with the basic ones, or a kind of walk. */
   readonly purpose?: 'calm' | 'basic' | 'steps' | 'scenarios';
+  /** It makes up for a thin run. */
+  readonly isRepetition?: true;
+  /** See `CampaignRun.isHurried`. */
+  readonly isHurried?: boolean;
   /** The other workloads on its cluster. */
   readonly companions?: readonly string[];
   /** Its values are as large as the system turns out to accept. */

@@ -3,7 +3,6 @@
  * run has the kind, the workloads, the cluster size, the options and the faults that have been tried least.
  */
 import { type FaultSpec, walkBaseFaults, walkName } from '../../../nemesis/fault-list.ts';
-import { clusterSizes } from '../../../system-under-test/contract/nodes.ts';
 import type { OptionDeclaration } from '../../../system-under-test/contract/options.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { declaredSystem } from '../../config/systems.ts';
@@ -12,7 +11,7 @@ import { hasElectingRole } from '../../run/availability/needs.ts';
 import { defaults } from '../../run/plan.ts';
 import { defined } from '../../support/defined.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
-import { allowedOptions, allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
+import { allowedOptions, allowsFault } from '../../workloads/exclusions.ts';
 import { hasLeaderAndFollowers } from '../../workloads/fault-obstacles.ts';
 import { canShare } from '../../workloads/sharing.ts';
 import { aimedRuns } from './aimed-runs.ts';
@@ -24,6 +23,7 @@ import { Exploration } from './exploration.ts';
 import { LeastTried } from './least-tried.ts';
 import { openingRuns } from './opening-runs.ts';
 import { possibleCompanions, searchedWorkloads } from './searched-workloads.ts';
+import { searchedSizes, sizeWeights } from './sizes.ts';
 import { pickFaults, scenarioFaults } from './walk-faults.ts';
 
 /** False if the user has chosen the faults, if the cluster already exists, and for an application. */
@@ -42,12 +42,6 @@ export function* searchRuns(overrides: CampaignOverrides, seed: number): Generat
   for (;;) yield search.next();
 }
 
-/** Three nodes are the cheapest, and each of them matters most. An even number has other majorities. */
-const sizeWeights = new Map([
-  [3, 5],
-  [4, 1],
-  [5, 2],
-]);
 /** Four raised the CPU time of a walk by three quarters, which could go to another cluster. Scenarios need only one workload. */
 const maxCompanions = { steps: 2, scenarios: 0 };
 const walkMs = 36_000;
@@ -64,12 +58,11 @@ class Search {
 
   constructor(overrides: CampaignOverrides, seed: number) {
     const system = declaredSystem(overrides.system ?? defaults.system);
-    const sizes = new Set([...sizeWeights.keys(), ...(clusterSizes(system.processes) ?? [])]);
     this.#overrides = overrides;
     this.#system = system;
     this.#workloads = searchedWorkloads(overrides);
-    this.#sizes = [...sizes].filter((nodes) => exclusionOf({ kind: 'size', nodes }, { system }) === undefined);
-    this.#aimed = aimedRuns(overrides, this.#workloads, this.#sizes);
+    this.#sizes = searchedSizes(system);
+    this.#aimed = aimedRuns(overrides);
     this.#tried = new LeastTried(seed);
     this.#exploration = new Exploration(seed);
   }

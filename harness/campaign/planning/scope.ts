@@ -1,6 +1,7 @@
 /** What a default campaign may test, and what it leaves out. */
 
-import { walkName } from '../../../nemesis/fault-list.ts';
+import { withoutDurations } from '../../../nemesis/fault-length.ts';
+import { formatFaults, walkBaseFaults, walkName } from '../../../nemesis/fault-list.ts';
 import { faultKinds } from '../../../nemesis/faults/catalogue.ts';
 import { resizeName } from '../../../nemesis/faults/resize.ts';
 import { declaredSystem } from '../../config/systems.ts';
@@ -11,6 +12,7 @@ import { knownWorkloads, requiredOperations, supportedWorkloads } from '../../wo
 import { allowsFault, exclusionOf, type RunContext } from '../../workloads/exclusions.ts';
 import { isBlind } from '../pace/pace.ts';
 import type { CampaignScope } from '../record/record.ts';
+import { aimedRuns } from './aimed-runs.ts';
 import type { CampaignOverrides } from './campaign-file.ts';
 import { setupOf } from './default-matrix.ts';
 import { contextOf } from './drawn-run.ts';
@@ -31,7 +33,12 @@ export function scopeOfSearch(overrides: CampaignOverrides): CampaignScope {
     contextOf({ ...setupOf(overrides, workload, defaults.nodes), canSkipFaults: true }),
   );
   const common = { system: declaredSystem(name), options: settings.options, isolation };
+  const aimed = aimedRuns(overrides).map(({ faults }) => withoutDurations(formatFaults(faults)));
+  const canWalk = searched.some(
+    (context) => allowsFault(walkName, context) && walkBaseFaults.some((name) => allowsFault(name, context)),
+  );
   return {
+    ownRuns: [...new Set([...(canWalk ? [walkName] : []), ...aimed])],
     allowed: Object.fromEntries(
       searched.map((context) => [context.workload?.name, walkFaults.filter((fault) => allowsFault(fault, context))]),
     ),
@@ -78,10 +85,10 @@ function exclusionsOfFault(name: string, contexts: readonly RunContext[]): Skipp
 
 /** Leaves out the faults that a trial has found to miss the system. */
 export function withoutBlindFaults(
-  { allowed, excluded }: CampaignScope,
+  { allowed, ...scope }: CampaignScope,
   blind: readonly SkippedFault[],
 ): CampaignScope {
   const possible = new Set(Object.values(allowed).flat());
   const rest = Object.entries(allowed).map(([name, faults]) => [name, faults.filter((one) => !isBlind(one, blind))]);
-  return { allowed: Object.fromEntries(rest), excluded, blind: blind.filter(({ name }) => possible.has(name)) };
+  return { ...scope, allowed: Object.fromEntries(rest), blind: blind.filter(({ name }) => possible.has(name)) };
 }

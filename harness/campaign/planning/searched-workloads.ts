@@ -5,6 +5,7 @@ import { defaults } from '../../run/plan.ts';
 import { requiredOperations, workloadNamed, workloadsFor } from '../../workloads/catalogue.ts';
 import { allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
 import { canHaveCompanions, canShare, workloadsIn } from '../../workloads/sharing.ts';
+import { areWeak } from '../../workloads/weak-reads.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { CampaignOverrides } from './campaign-file.ts';
 import { matrixWorkloads } from './default-matrix.ts';
@@ -14,6 +15,8 @@ import { contextOf, type DrawnRun } from './drawn-run.ts';
 const ofBrokers = ['queue', 'log'];
 /** It subtracts, which a system need not allow just because it has a counter. */
 const subtracting = 'pn-counter';
+/** A correct system with weak reads fails these: they move between nodes, or give the replicas a fixed time. */
+const needingCurrentReads = ['sessions', 'deletes'];
 
 /** Those that the user has named, or else all that the system supports. The most common come first. */
 export function searchedWorkloads(overrides: CampaignOverrides): string[] {
@@ -24,6 +27,7 @@ export function searchedWorkloads(overrides: CampaignOverrides): string[] {
     ofBrokers.includes(workload.name) || requiredOperations(workload).every((f) => hasBuiltIn(system, f));
   const others = workloadsFor(system, { options: settings?.options, isolation })
     .filter(isKnown)
+    .filter((workload) => !areWeak(system.reads) || !needingCurrentReads.includes(workload.name))
     // A config may replace a workload with one of its own.
     .filter((workload) => workload.name !== subtracting && workloadNamed(workload.name) === workload)
     .map((workload) => workload.name);

@@ -16,8 +16,6 @@ import { basicRuns } from './opening-runs.ts';
 
 /** The share of the time for the runs without faults. The runs after them show the same bugs, only less clearly. */
 const calmShare = 1 / 7;
-/** How often a workload may be the main one of a run that lacks evidence, before the search gives up on it. */
-const maxThinRuns = 2;
 
 /** A run of the search, fitted to its pace. */
 export interface SearchRun {
@@ -29,9 +27,8 @@ export class Steering {
   readonly #overrides: CampaignOverrides;
   readonly #pace: Pace | undefined;
   readonly #exploration: Exploration;
-  /** The workloads that had too few operations under the basic faults. */
-  #lacking: string[] = [];
-  readonly #thinMains: string[] = [];
+  /** They make up for thin runs, and take the places of the next walks. */
+  readonly #repetitions: DefaultRun[] = [];
   #calmMs = 0;
 
   constructor(overrides: CampaignOverrides, seed: number, pace: Pace | undefined) {
@@ -40,20 +37,25 @@ export class Steering {
     this.#exploration = new Exploration(seed);
   }
 
+  /** A thin run is repeated once. Thin companions of the opening get a cluster in which they have more of the load. */
   learn(drawn: DefaultRun, entry: CampaignRun): void {
     if (entry.reached !== undefined) this.#exploration.add(entry.reached);
+    if (drawn.purpose === 'calm' || drawn.isHurried) return;
+    const { companions = [], main = [] } = Object.groupBy(judgedWorkloads({ runs: [entry] }).filter(isThin), (one) =>
+      one.isCompanion ? 'companions' : 'main',
+    );
+    if (main.length > 0 && !drawn.isRepetition)
+      this.#repetitions.push({ ...drawn, companions: [], isRepetition: true });
     if (drawn.purpose !== 'basic') return;
-    for (const { workload, verdict, doubts = [], isCompanion } of judgedWorkloads({ runs: [entry] })) {
-      if (verdict !== 'undecided' || worstClassOf(doubts) !== 'thin') continue;
-      if (!isCompanion) this.#thinMains.push(workload);
-      if (this.#thinMains.filter((name) => name === workload).length < maxThinRuns) this.#lacking.push(workload);
-    }
+    const workloads = companions.map(({ workload }) => workload);
+    for (const run of basicRuns(this.#overrides, workloads))
+      this.#repetitions.push(fitToPace(run, this.#pace, this.#overrides));
   }
 
-  /** Whether the run is worth its start, and can end in time. */
-  fits({ drawn, plan }: SearchRun, leftMs: number): boolean {
-    if (drawn.purpose === 'calm') return this.#calmMs + this.#lengthMsOf(plan) <= calmShare * leftMs;
-    return this.#lengthMsOf(plan, this.#isElastic(drawn) ? shortestMs(this.#overheadsOf(plan)) : undefined) <= leftMs;
+  /** Whether the run, or a repetition in its place, is worth its start and can end in time. */
+  fits(run: SearchRun, leftMs: number): boolean {
+    if (run.drawn.purpose === 'calm') return this.#calmMs + this.#lengthMsOf(run.plan) <= calmShare * leftMs;
+    return this.#canEnd(run, leftMs) || this.#repetitionFor(run, leftMs) !== undefined;
   }
 
   /** How long after its start the load of the run must be over. */
@@ -62,39 +64,56 @@ export class Steering {
   }
 
   /** The run that starts now in the place of this one. */
-  steer(run: SearchRun, leftMs: number): SearchRun {
-    if (run.drawn.purpose === 'calm') this.#calmMs += this.#lengthMsOf(run.plan);
-    if (!isWalk(run.drawn)) return run;
-    const drawn = this.#repetition() ?? this.#fittedWalk(run.drawn, run.plan, leftMs);
-    const [plan] = plansOf(matrixOf(drawn, this.#overrides), run.plan.seed, this.#overrides);
-    return { drawn, plan: defined(plan, 'the matrix of a drawn run has one run') };
+  steer(planned: SearchRun, leftMs: number): SearchRun {
+    const repetition = this.#repetitionFor(planned, leftMs);
+    if (repetition !== undefined) this.#repetitions.shift();
+    const { drawn, plan } = repetition ?? planned;
+    if (drawn.purpose === 'calm') this.#calmMs += this.#lengthMsOf(plan);
+    if (drawn.purpose === 'calm' || drawn.purpose === 'basic') return { drawn, plan };
+    const isLast =
+      leftMs < this.#expectedMsOf(drawn, plan) + this.#lengthMsOf(plan, shortestMs(this.#overheadsOf(plan)));
+    // Late faults and missing evidence can take as long again as the limit.
+    const isHurried = isLast || leftMs < this.#lengthMsOf(plan, 2 * plan.timeLimitMs);
+    const fitted = isWalk(drawn) ? this.#fittedWalk(drawn, plan, isLast ? leftMs : undefined) : drawn;
+    return this.#withPlan({ ...fitted, isHurried }, plan.seed);
   }
 
-  /** With fewer workloads in the cluster, each gets more of the load. */
-  #repetition(): DefaultRun | undefined {
-    const [run] = basicRuns(this.#overrides, this.#lacking);
-    if (run === undefined) return undefined;
-    this.#lacking = this.#lacking.filter((name) => name !== run.workload && !run.companions?.includes(name));
-    return fitToPace(run, this.#pace, this.#overrides);
+  #repetitionFor({ drawn, plan }: SearchRun, leftMs: number): SearchRun | undefined {
+    const [next] = this.#repetitions;
+    const run = next && isWalk(drawn) ? this.#withPlan(next, plan.seed) : undefined;
+    return run && this.#canEnd(run, leftMs) ? run : undefined;
   }
 
-  /** The last walks are shorter or longer than usual, so that they end with the campaign. */
-  #fittedWalk(drawn: DefaultWalk, plan: RunPlan, leftMs: number): DefaultRun {
-    const overheads = this.#overheadsOf(plan);
-    const isElastic = this.#isElastic(drawn);
-    const isLast = leftMs < this.#lengthMsOf(plan) + this.#lengthMsOf(plan, shortestMs(overheads));
-    const limitMs = isLast && isElastic ? leftMs - this.#lengthMsOf(plan, 0) : plan.timeLimitMs;
-    const faults = provable(drawn, plan.seed, overheads, isElastic ? limitMs / 2 : Infinity);
+  /** The last walks are shorter or longer than usual, so that they end after `lastMs`. */
+  #fittedWalk(drawn: DefaultWalk, plan: RunPlan, lastMs: number | undefined): DefaultRun {
     const variant = (): string | undefined => this.#exploration.variantFor(drawn.purpose, plan.nodes.length);
+    const faults = drawn.faults.map((fault) => (fault.name === walkName ? { ...fault, variant: variant() } : fault));
+    if (lastMs === undefined || !this.#isElastic(drawn)) return { ...drawn, faults };
+    const limitMs = lastMs - this.#lengthMsOf(plan, 0);
     return {
       ...drawn,
-      faults: faults.map((fault) => (fault.name === walkName ? { ...fault, variant: variant() } : fault)),
+      faults: provable(faults, plan.seed, this.#overheadsOf(plan), limitMs / 2),
       load: { ...drawn.load, 'time-limit': `${Math.floor(limitMs / 1000)}s` },
     };
   }
 
+  #withPlan(drawn: DefaultRun, seed: number): SearchRun {
+    const [plan] = plansOf(matrixOf(drawn, this.#overrides), seed, this.#overrides);
+    return { drawn, plan: defined(plan, 'the matrix of a drawn run has one run') };
+  }
+
+  #canEnd({ drawn, plan }: SearchRun, leftMs: number): boolean {
+    return this.#lengthMsOf(plan, this.#isElastic(drawn) ? shortestMs(this.#overheadsOf(plan)) : undefined) <= leftMs;
+  }
+
   #isElastic(drawn: DefaultRun): boolean {
     return isWalk(drawn) && this.#overrides.settings?.['time-limit'] === undefined;
+  }
+
+  /** The proofs of its faults postpone a walk. */
+  #expectedMsOf(drawn: DefaultRun, plan: RunPlan): number {
+    const faults = isWalk(drawn) ? drawn.faults.map(({ name }) => name) : [];
+    return this.#lengthMsOf(plan) + proofsMs(faults, this.#overheadsOf(plan));
   }
 
   #lengthMsOf(plan: RunPlan, loadMs = plan.timeLimitMs): number {
@@ -103,9 +122,12 @@ export class Steering {
   }
 
   #overheadsOf({ request }: RunPlan): Overheads {
-    return overheadsAt(this.#pace, request.speed !== undefined);
+    return overheadsAt(this.#pace, request.speed);
   }
 }
+
+const isThin = ({ verdict, doubts = [] }: CampaignRun): boolean =>
+  verdict === 'undecided' && worstClassOf(doubts) === 'thin';
 
 const proofsMs = (faults: readonly string[], { proofMsOf }: Overheads): number =>
   faults.reduce((sum, fault) => sum + proofMsOf(fault), 0);
@@ -113,11 +135,13 @@ const proofsMs = (faults: readonly string[], { proofMsOf }: Overheads): number =
 const shortestMs = (overheads: Overheads): number => proofsMs(walkBaseFaults, overheads) + overheads.minWalkMs;
 
 /** The faults that can be proven within `ms`. The basic ones always stay, and the seed chooses among the others. */
-function provable({ faults }: DefaultRun, seed: number, overheads: Overheads, ms: number): FaultSpec[] {
+function provable(faults: readonly FaultSpec[], seed: number, overheads: Overheads, ms: number): FaultSpec[] {
   const others = faults.filter(({ name }) => name !== walkName && !walkBaseFaults.includes(name));
   const dropped = new Set<FaultSpec>();
   let leftMs = ms - proofsMs(walkBaseFaults, overheads);
-  for (const fault of shuffled(stream(seed, 'provable faults'), others)) {
+  // A slow system may get only this walk, and no other fault shows a missing sync.
+  const isPower = ({ name }: FaultSpec): number => Number(name === 'power');
+  for (const fault of shuffled(stream(seed, 'provable faults'), others).sort((a, b) => isPower(b) - isPower(a))) {
     const proofMs = overheads.proofMsOf(fault.name);
     if (proofMs > leftMs) dropped.add(fault);
     else leftMs -= proofMs;

@@ -4,8 +4,10 @@ import type { PlannedCampaign, PlannedRun } from '../plan.ts';
 import { type CampaignRecord, type Sharding, withPlannedByShard } from '../record/record.ts';
 import type { Checkpoint } from '../resume/checkpoint.ts';
 import { maxCampaignRuns } from './campaign-file.ts';
-import { isWalk } from './default-matrix.ts';
 import { isRun } from './job-plan.ts';
+
+/** More than the runs without faults, of which all may be skipped. */
+const maxMisfits = 20;
 
 /** A run that starts now, and what its unit needs. */
 export interface AdmittedRun extends PlannedRun {
@@ -28,6 +30,7 @@ export class TimedRuns {
   readonly #required: readonly PlannedRun[];
   /** The places that are due however late it is. A result from before a `--resume` may be a violation. */
   readonly #due: Set<number>;
+  readonly #finished: ReadonlySet<number>;
 
   /** @throws UsageError if the campaign cannot go on */
   constructor(campaign: PlannedCampaign, leftMs: () => number, { earlier }: Pick<Checkpoint, 'earlier'>) {
@@ -39,17 +42,18 @@ export class TimedRuns {
     this.#sharding = sharding && { ...sharding, plan: `${sharding.plan}-timed-${sharding.of}` };
     this.#required = this.#takeRequired(campaign.requiredPlaces());
     const finished = [...earlier.values()].flatMap((result) => (result as { readonly place?: number }).place ?? []);
+    this.#finished = new Set(finished);
     const needed = this.#required.filter(({ drawn }, at) => at === 0 || drawn !== undefined);
     this.#due = new Set([...needed.map(({ place }) => place), ...finished]);
   }
 
   /** The run that would start now, if any. */
   next(): PlannedRun | undefined {
-    while (this.#started.length < maxCampaignRuns) {
+    for (let misfits = 1; this.#started.length < maxCampaignRuns; misfits++) {
       const run = this.#waiting[0] ?? this.#take();
       if (run === undefined || this.#due.has(run.place) || this.#fits(run)) return run;
-      // No run of a search is shorter than its shortest walk, apart from the first ones.
-      const isOver = run.drawn === undefined || isWalk(run.drawn);
+      // On a slow system, a run of another kind may still fit where a walk does not.
+      const isOver = this.#steering === undefined || misfits > maxMisfits;
       if (isOver && this.#due.size === 0) return undefined;
       this.#waiting.shift();
       for (const place of this.#due) if (place < run.place) this.#due.delete(place);
@@ -68,8 +72,10 @@ export class TimedRuns {
     const { place, drawn, plan } = run;
     if (this.#steering === undefined || drawn === undefined || !isRun(plan)) return { ...run, unit: { place } };
     const leftMs = fits ? this.#leftMs() : Infinity;
-    const loadWithinMs = Math.min(Number.MAX_SAFE_INTEGER, this.#steering.loadWithinMs(plan, leftMs));
-    return { ...run, ...this.#steering.steer({ drawn, plan }, leftMs), unit: { place, loadWithinMs } };
+    // Its result is in the checkpoint.
+    const steered = this.#finished.has(place) ? { drawn, plan } : this.#steering.steer({ drawn, plan }, leftMs);
+    const loadWithinMs = Math.min(Number.MAX_SAFE_INTEGER, this.#steering.loadWithinMs(steered.plan, leftMs));
+    return { ...run, ...steered, unit: { place, loadWithinMs } };
   }
 
   /** The runs that must have a result once the campaign has ended. If time is left, it was cut short. */

@@ -75,6 +75,8 @@ const campaignRun = z.object({
   companions: z.array(companionResultSchema).exactOptional(),
   /** It shared the cluster of another entry in the same place, which has the counts of the faults. */
   isCompanion: z.literal(true).exactOptional(),
+  /** The end of a search left it no time to gather missing evidence. If it is thin, it counts as never started. */
+  isHurried: z.literal(true).exactOptional(),
   /** A trial that measured the system, and found something. It was not planned. */
   isTrial: z.literal(true).exactOptional(),
   /** See `RunDot`. */
@@ -127,6 +129,8 @@ const sharding = z.object({
 const scope = z.object({
   /** The faults that it may draw, by workload. */
   allowed: z.record(z.string(), z.array(z.string())),
+  /** The walk, and the faults that get runs of their own. */
+  ownRuns: z.array(z.string()).exactOptional(),
   /** The workloads and faults that it never draws. */
   excluded: z.array(skippedFaultSchema),
   /** The faults that it omits, because its trial found that they would miss the system. */

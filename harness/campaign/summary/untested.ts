@@ -1,6 +1,6 @@
 /** What a campaign has not tested, and how to test it. */
 
-import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { faultNameIn, withoutDurations } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
 import type { SkippedFault } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
@@ -24,6 +24,7 @@ export const describeUntested = ({ what, why, how }: Untested): string =>
 /** The most important first. */
 export const untestedIn = (record: CampaignRecord): Untested[] => [
   ...byReason(record.scope?.blind ?? []),
+  ...runsWithoutTime(record),
   ...byReason(skippedInCampaign(record.runs)),
   ...unrequestedFaults(record),
   ...byReason(record.scope?.excluded ?? []),
@@ -57,6 +58,13 @@ function unrequestedFaults(record: CampaignRecord): Untested[] {
   const usual = [...(runs.some(({ nodes }) => nodes !== 1) ? ['partition'] : []), 'clock', 'kill', 'pause'];
   const missing = usual.filter((fault) => !injections.has(fault) && !requested.includes(fault));
   return missing.length === 0 ? [] : [{ what: missing.join(', '), how: `add --nemesis ${missing.join(',')}` }];
+}
+
+function runsWithoutTime(record: CampaignRecord): Untested[] {
+  const done = record.runs.filter(isDecided).flatMap(({ nemesis }) => splitFaults(withoutDurations(nemesis)));
+  const isDone = (fault: string): boolean => done.some((one) => one === fault || faultNameIn(one) === fault);
+  const missing = isPart(record) ? [] : (record.scope?.ownRuns ?? []).filter((fault) => !isDone(fault));
+  return missing.length === 0 ? [] : [{ what: missing.join(', '), how: 'search longer, with --for 1h' }];
 }
 
 function undrawnPairs(record: CampaignRecord): Untested[] {

@@ -79,6 +79,7 @@ const runFields = {
     .optional(),
   place: z.int().nonnegative(),
   loadWithinMs: z.int().nonnegative().optional(),
+  reportsEachCompanion: z.literal(true).optional(),
   isTrial: z.literal(true).optional(),
   triesSpeed: z.literal(true).optional(),
   stopOnViolation: z.literal(true).optional(),

@@ -56,6 +56,8 @@ export interface Attempt extends Pick<RunOptions, 'earlierLoop' | 'tracedCalls' 
   readonly isProvisional?: true;
   /** Otherwise they are only background load. */
   readonly checksCompanions?: boolean;
+  /** See `RunUnit`. */
+  readonly reportsEachCompanion?: true | undefined;
   readonly notes?: readonly string[];
   readonly waits?: Waits;
 }
@@ -140,6 +142,7 @@ export async function attemptRun(directory: string, given: Attempt, findBlame?: 
       plan,
       tracedCalls: callsOfFaults(work),
       findBlame,
+      reportsEachCompanion: work.reportsEachCompanion === true,
       newDirectory: (own) => newDirectory(store, own),
       signal: work.signal,
     });

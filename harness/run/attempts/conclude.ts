@@ -22,6 +22,7 @@ export type FindBlame = (run: InstrumentedRun) => Promise<{ instrument: Instrume
 
 interface Context extends Pick<InstrumentedRun, 'plan' | 'tracedCalls'> {
   readonly findBlame: FindBlame | undefined;
+  readonly reportsEachCompanion: boolean;
   readonly newDirectory: (plan: RunPlan) => Promise<string>;
   /** Aborted by an interrupt, or by a full disk. */
   readonly signal: AbortSignal;
@@ -39,7 +40,7 @@ export async function conclude(unchecked: UncheckedRun, given: Context): Promise
   for (const companion of unchecked.companions) {
     const { plan } = companion.state.options;
     let outcome = await check(companion, context);
-    const reported = [main, ...ofCompanions].map(({ verdict }) => verdict);
+    const reported = context.reportsEachCompanion ? [] : [main, ...ofCompanions].map(({ verdict }) => verdict);
     const isOwn = hasOwnProblem(outcome.verdict, reported);
     try {
       if (isOwn) {

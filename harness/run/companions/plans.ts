@@ -14,8 +14,6 @@ import { isolationFor, isolationWhereChecked, withGuaranteesOf } from '../planni
 /** A companion has a third of the main rate, and all of them together at most three times that rate. */
 const rateDivisor = 3;
 const maxTotalRate = 3;
-/** In operations per second, unless the main rate is lower. */
-const minRate = 10;
 const clientsPerNode = 2;
 /** A race takes three clients, besides the background load. */
 const minClients = 6;
@@ -32,7 +30,7 @@ export function companionPlans(main: RunPlan): RunPlan[] {
   requireSharing(main);
   const { isolation: _, hasShortTimeout: __, workloadOptions: ___, ...shared } = main;
   const { system } = main;
-  const rate = Math.max(Math.min(minRate, main.rate), Math.round(main.rate * rateShareOf(names.length)));
+  const rate = Math.max(Math.min(1, main.rate), Math.round(main.rate * rateShareOf(names.length)));
   const concurrency = Math.max(minClients, clientsPerNode * clientNodes(system.topology, main.nodes).length);
   return names.map((name) => {
     const fitted = fitToSystem(system, workloadNamed(name));

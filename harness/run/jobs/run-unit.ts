@@ -13,6 +13,8 @@ export interface RunUnit extends WorkUnit {
   readonly place: number;
   /** The history is checked during the run, which ends at its first violation. */
   readonly stopOnViolation?: true;
+  /** The problem of the main workload may be an accepted one, and must then not hide a companion's that looks alike. */
+  readonly reportsEachCompanion?: true;
   /** Measures the system; see `runTrial`. Its result is a summary only if it has found something. */
   readonly isTrial?: true;
   readonly triesSpeed?: true;

@@ -79,6 +79,7 @@ function runUnit(unit: RunUnit, store: string, signal: AbortSignal, waits: Waits
     campaign,
     stopOnViolation,
     quiet: true,
+    reportsEachCompanion: unit.reportsEachCompanion,
     loadEndsByMs: loadWithinMs === undefined ? undefined : monotonicMs() + loadWithinMs,
     ...(isProvisional && { isProvisional }),
   };

@@ -102,7 +102,11 @@ test('a search that has omitted its blind faults cannot pass', () => {
 });
 
 test.each([
-  ['whose workload and faults have passed', { ...undecided, setup: { 'option mode': 'b' } }, 'pass'],
+  ['whose workload and faults have passed', undecided, 'pass'],
+  ['whose option has not passed', { ...undecided, setup: { 'option mode': 'b' } }, 'undecided'],
+  ['whose size has not passed', { ...undecided, nodes: 4 }, 'undecided'],
+  ['that the end of the search hurried', { ...undecided, nemesis: 'clock', isHurried: true }, 'pass'],
+  ['that looked wrong on a busy machine', { ...withDoubt('overload'), isHurried: true }, 'undecided'],
   ['whose pause has passed with another workload', { ...undecided, workload: 'lock' }, 'pass'],
   ['whose workload has not passed', { ...undecided, workload: 'queue' }, 'undecided'],
   ['whose workload has not passed under partitions', { ...undecided, nemesis: 'partition' }, 'undecided'],

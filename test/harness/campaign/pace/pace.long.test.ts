@@ -4,6 +4,7 @@ import { chooseSpeed } from '../../../../harness/campaign/pace/choose-speed.ts';
 import { maxRunsAt, type Pace } from '../../../../harness/campaign/pace/pace.ts';
 import { type CampaignRequest, planCampaign } from '../../../../harness/campaign/plan.ts';
 import { systemNamed } from '../../../../harness/config/systems.ts';
+import { companionPlans } from '../../../../harness/run/companions/plans.ts';
 import { plan, type RunPlan } from '../../../../harness/run/plan.ts';
 import type { TrialResult } from '../../../../harness/store/trial-result.ts';
 import { exclusionOf } from '../../../../harness/workloads/exclusions.ts';
@@ -142,8 +143,8 @@ describe('a search at its pace', () => {
 
   test('follows the flags', () => {
     const settings = { rate: 7, 'time-limit': '9s', concurrency: '3', speed: 2 };
-    const [first] = plansAt({ base: trial(2, 60_000, { maxRate: 2 }) }, { settings, requestTimeout: '1s' });
-    expect(first?.request).toMatchObject({
+    const plans = plansAt({ base: trial(2, 60_000, { maxRate: 2 }) }, { settings, requestTimeout: '1s' });
+    expect(plans.find(({ nemesis }) => nemesis !== 'none')?.request).toMatchObject({
       rate: 7,
       timeLimit: '9s',
       concurrency: '3',
@@ -170,4 +171,17 @@ describe('a search at its pace', () => {
   ])('refuses %j', (change, message) => {
     expect(() => plan({ ...plansAt(slow)[0]!.request, ...change })).toThrow(message);
   });
+});
+
+test.each([
+  [{ maxRate: 80 }, 40],
+  [{ latencyMs: 50 }, 150],
+])('with the trial %j, the workloads of a cluster together send at most %d operations a second', (measured, limit) => {
+  const request = { file: undefined, shard: undefined, freshSeed: 1, system: 'etcd' };
+  const { runs } = planCampaign(request).atPace({ base: trial(1, 1000, measured) });
+  const shared = runs.map((run) => run.plan as RunPlan).filter((one) => one.request.workload.includes('+'));
+  const totals = shared.map((one) => [one, ...companionPlans(one)].reduce((sum, { rate }) => sum + rate, 0));
+  expect(totals.length).toBeGreaterThan(2);
+  // Each rate is rounded.
+  expect(Math.max(...totals)).toBeLessThan(1.15 * limit);
 });

@@ -64,7 +64,7 @@ test('a search ends within a tenth of its budget, and in ten minutes', () => {
 });
 
 test('every workload runs without faults, and then under a partition and a restart, before any walk', () => {
-  const { runs } = search({ pace: paceOf(1000, 500), budgetMs: 300_000 });
+  const { runs } = search({ pace: paceOf(1000, 500), budgetMs: 500_000 });
   const firstWalk = runs.findIndex(({ plan }) => plan.nemesis.includes('walk'));
   const byFaults = Map.groupBy(runs.slice(0, firstWalk), ({ plan }) => plan.nemesis);
   const all = Object.keys(planCampaign(request).scope!.allowed).sort();
@@ -88,7 +88,9 @@ test('without any time, a search executes what a pass needs, and collects the re
 
 test('a run keeps its identity in a checkpoint, whatever time it gets', () => {
   const walkWithin = (budgetMs: number) =>
-    search({ pace: paceOf(1000, 500), budgetMs, settings: { workloads: ['set'] } }).runs[2]!;
+    search({ pace: paceOf(1000, 500), budgetMs, settings: { workloads: ['set'] } }).runs.find(
+      ({ place }) => place === 2,
+    )!;
   const short = walkWithin(60_000);
   const usual = walkWithin(300_000);
   const idOfRun = ({ plan, unit }: AdmittedRun) => idOf({ kind: 'run', request: plan.request, ...unit });
@@ -116,5 +118,20 @@ test('thin workloads of the opening take the place of a walk, until one has been
     planned.steering!.learn(run.drawn!, { ...main, companions } as never);
     return run.plan.nemesis === 'partition,kill' ? run.plan.request.workload : run.drawn!.purpose;
   });
-  expect(runs).toEqual(['calm', 'register+set+keyspace', 'set', 'set', expect.not.stringMatching(/^set$/)]);
+  expect(runs.slice(0, 4)).toEqual(['calm', 'register+set+keyspace', 'set', 'set']);
+  expect(runs[4]).not.toBe('set');
+});
+
+test('a server that restarts slowly still loses its power', () => {
+  const { runs } = search({ pace: paceOf(8000, 500), budgetMs: 540_000, settings: { workloads: ['set'], nodes: 1 } });
+  const walks = runs.filter(({ plan, drawn }) => plan.nemesis.includes('walk') && !drawn!.isHurried);
+  expect(walks.flatMap(({ plan }) => plan.nemesis.split(','))).toContain('power');
+});
+
+test('a system that needs a minute to start gets a walk within ten minutes', () => {
+  const pace = paceOf(60_000, 10_000);
+  const settings = { workloads: ['register', 'set'] };
+  const { runs, endMs } = search({ pace, budgetMs: defaultBudgetMs(request, pace), settings });
+  expect(runs.map(({ drawn }) => drawn!.purpose)).toEqual(['basic', 'steps']);
+  expect(endMs).toBeLessThan(600_000);
 });

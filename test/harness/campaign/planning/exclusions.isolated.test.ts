@@ -165,6 +165,7 @@ test('a campaign says what it leaves out, and why', () => {
     },
   ];
   expect(untestedIn({ scope, runs: ended } as never).map(describeUntested)).toEqual([
+    expect.stringMatching(/^skewed-leader, kill:leader.*search longer/),
     expect.stringMatching(/^bank .*read-committed.*--workload/),
     expect.stringMatching(/^pause, stale-leader .*does not claim to survive 'pause'/),
     expect.stringMatching(/^clock with unfenced-lock.*assume correct clocks/),
@@ -253,4 +254,17 @@ test.each([
   [{}, { network: 'namespaces' }],
 ])('it does not with %j and the flags %j', (fields, settings) => {
   expect(slowClockRuns(fields, settings)).toEqual([]);
+});
+
+test.each([
+  [{}, true],
+  [{ reads: 'sequential' }, false],
+])('with %j, a search has the workloads that need current reads: %s', (fields, has) => {
+  const more = {
+    'set-add': post('/write', 'key', 'value'),
+    'set-read': post('/read', 'key'),
+    delete: post('/write', 'key'),
+  };
+  const { scope } = planned({ system: systemWith({ operations: { ...operations, ...more }, ...fields }) });
+  expect(['sessions', 'deletes'].map((name) => name in scope!.allowed)).toEqual([has, has]);
 });
