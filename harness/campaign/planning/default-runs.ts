@@ -154,11 +154,13 @@ class Search {
     const walk = { name: walkName, variant: this.#exploration.variantFor(purpose, nodes) };
     const run = { ...setup, purpose, faults: canWalk ? [walk, ...faults] : faults };
     const choices = possibleCompanions(run, this.#workloads);
+    // A workload that has not met these faults yet comes first. All walks have the basic ones.
+    const beside = faults.map(({ name }) => name).filter((name) => !walkBaseFaults.includes(name));
     // One node has no elections to wait for.
     const seconds = nodes === 1 && system.topology === undefined ? 16 : walkMs / 1000;
     return {
       ...run,
-      companions: this.#tried.pickSome(maxCompanions[purpose], { subject: 'companion', choices }),
+      companions: this.#tried.pickSome(maxCompanions[purpose], { subject: 'companion', choices, beside }),
       clientsFor: (rate) => loadOf(workload, nodes, rate),
       load: { ...loadOf(workload, nodes, this.#overrides.settings?.rate), 'time-limit': `${seconds}s` },
     };

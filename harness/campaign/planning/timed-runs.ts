@@ -8,6 +8,8 @@ import { isRun } from './job-plan.ts';
 
 /** More than the runs without faults, of which all may be skipped. */
 const maxMisfits = 20;
+/** No run of a search is worth its start with less time. */
+const minRunMs = 10_000;
 
 /** A run that starts now, and what its unit needs. */
 export interface AdmittedRun extends PlannedRun {
@@ -50,6 +52,8 @@ export class TimedRuns {
   /** The run that would start now, if any. */
   next(): PlannedRun | undefined {
     for (let misfits = 1; this.#started.length < maxCampaignRuns; misfits++) {
+      // Each run of a shard costs the planning of one for every shard.
+      if (this.#steering !== undefined && this.#due.size === 0 && this.#leftMs() < minRunMs) return undefined;
       const run = this.#waiting[0] ?? this.#take();
       if (run === undefined || this.#due.has(run.place) || this.#fits(run)) return run;
       // On a slow system, a run of another kind may still fit where a walk does not.

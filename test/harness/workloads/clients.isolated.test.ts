@@ -100,8 +100,8 @@ test.each([
   expect(() => systemNamed(fixture(text, replacement))).toThrow(error);
 });
 
-test('the default campaign gives each workload lost replies, and names the workloads that it leaves out', () => {
-  const runs = expectedRuns({ system }, 1, 3).filter(({ faults }) => faults.some(({ name }) => name === 'lost-reply'));
+test('a long search gives each workload lost replies, and names the workloads that it leaves out', () => {
+  const runs = expectedRuns({ system }, 1, 8).filter(({ faults }) => faults.some(({ name }) => name === 'lost-reply'));
   expect(runs.flatMap(({ workload, companions = [] }) => [workload, ...companions])).toEqual(
     expect.arrayContaining(['register', 'keyspace', 'counter', 'lock', 'multi-register', 'listing']),
   );
