@@ -20,20 +20,8 @@ function acceptContinue(socket: Socket): void {
   };
 }
 
-/** Opens a connection by a cheaper route than the machine's network. Resolves to undefined if there is none. */
-export type Shortcut = (host: string, port: number) => Promise<Socket | undefined>;
-
-function preferring(shortcut: Shortcut, connect: buildConnector.connector): buildConnector.connector {
-  return async (target, done) => {
-    const socket = target.protocol === 'http:' ? await shortcut(target.hostname, Number(target.port)) : undefined;
-    if (socket === undefined) connect(target, done);
-    else done(null, socket);
-  };
-}
-
-export function connectorWith(options: buildConnector.BuildOptions, shortcut?: Shortcut): buildConnector.connector {
-  const usual = buildConnector(options);
-  const connect = shortcut === undefined ? usual : preferring(shortcut, usual);
+export function connectorWith(options: buildConnector.BuildOptions): buildConnector.connector {
+  const connect = buildConnector(options);
   return (target, done) =>
     connect(target, (...result) => {
       if (result[0] === null) acceptContinue(result[1]);

@@ -10,7 +10,7 @@ import type {
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { ViewEntry } from '../support/view-entry.ts';
 import { type AddressBook, locate } from './address-book.ts';
-import { connectorWith, type Shortcut } from './connector.ts';
+import { connectorWith } from './connector.ts';
 import { OpenConnections, refusalDelay } from './open-connections.ts';
 import { openStream } from './open-stream.ts';
 import { type Content, decodeResponse, maxResponseBytes, tooLarge, UnreadableBody } from './response-body.ts';
@@ -40,9 +40,6 @@ export interface Address {
 
 export const maxHeaderBytes = 2 ** 20;
 
-/** Undici would create one for each connection, with a stack trace that nothing reads. */
-const destroyed = new errors.ClientDestroyedError();
-
 export const originOf = ({ host, port, tls }: Address): string =>
   `http${tls === undefined ? '' : 's'}://${host}:${port}`;
 
@@ -57,16 +54,13 @@ export class HttpTransport implements Transport {
   readonly #clients = new Map<string, Client>();
   readonly #connections: OpenConnections | undefined;
   readonly #addressBook: () => AddressBook;
-  readonly #shortcut: Shortcut | undefined;
 
   constructor(
     addressOf: (node: string) => Address | undefined,
     headers: Readonly<Record<string, string>> = {},
     connections?: System['connections'],
     addressBook: () => AddressBook = () => ({}),
-    shortcut?: Shortcut,
   ) {
-    this.#shortcut = shortcut;
     this.#addressBook = addressBook;
     this.#addressOf = addressOf;
     this.#headers = { 'content-type': 'application/json', ...headers };
@@ -108,15 +102,12 @@ export class HttpTransport implements Transport {
         bodyTimeout: 0,
         headersTimeout: 0,
         maxHeaderSize: maxHeaderBytes,
-        connect: connectorWith(
-          {
-            ca,
-            cert,
-            key,
-            ...(address.connectTimeoutMs === undefined ? {} : { timeout: address.connectTimeoutMs }),
-          },
-          this.#shortcut,
-        ),
+        connect: connectorWith({
+          ca,
+          cert,
+          key,
+          ...(address.connectTimeoutMs === undefined ? {} : { timeout: address.connectTimeoutMs }),
+        }),
       });
       this.#clients.set(origin, client);
     }
@@ -163,7 +154,7 @@ export class HttpTransport implements Transport {
   async close(): Promise<void> {
     const clients = [...this.#clients.values()];
     this.#clients.clear();
-    await Promise.all([this.disconnect(), ...clients.map((client) => client.destroy(destroyed))]);
+    await Promise.all([this.disconnect(), ...clients.map((client) => client.destroy())]);
   }
 }
 
@@ -194,7 +185,7 @@ function dispatch(
           ? failedReply('timeout', `${missing} within ${timeoutMs} ms`)
           : failedReply('connect-timeout', `no connection within ${timeoutMs} ms`),
       );
-      void client.destroy(destroyed);
+      void client.destroy();
     }, timeoutMs);
     client.dispatch(
       {

@@ -6,7 +6,6 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { clientNodes } from '../../../system-under-test/contract/topology.ts';
 import type { AddressBook } from '../../client/address-book.ts';
 import { withBackoff } from '../../client/connection-backoff.ts';
-import type { Shortcut } from '../../client/connector.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import { DirectPerformer, type Performer } from '../../client/performer.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
@@ -25,7 +24,6 @@ export interface ClientsContext {
   /** Where clients reach a node; undefined while it is not running. */
   readonly addressOf: (node: string) => Address | undefined;
   readonly addressBook: () => AddressBook;
-  readonly shortcut?: Shortcut | undefined;
 }
 
 /** The clients of a run. The first ones may run in separate processes so that they can be paused, and the others run inside the harness. */
@@ -57,14 +55,14 @@ export class LocalClients {
   }
 
   client(worker: number): Performer {
-    const { plan, time, headers, addressBook, shortcut } = this.#context;
+    const { plan, time, headers, addressBook } = this.#context;
     const { system } = plan;
     const nodes = this.#nodes;
     const { addressOf } = this.proxies;
     const process = this.processes[worker];
     if (process !== undefined)
       return new ProcessPerformer(process, nodes, addressOf, addressBook, system.savedSecrets?.saved);
-    const transport = new HttpTransport(addressOf, headers, this.#connections, addressBook, shortcut);
+    const transport = new HttpTransport(addressOf, headers, this.#connections, addressBook);
     return new DirectPerformer({ system, nodes, transport, time, pause, limit: new TimeLimit(time) });
   }
 

@@ -1,7 +1,6 @@
 /** The harness's handle on its supervisor process. */
 
 import type { ChildProcess } from 'node:child_process';
-import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import type { Link, LinkQuality, NodeName } from '../../../nemesis/cluster.ts';
 import type { ProxyLogin } from '../../../system-under-test/contract/service.ts';
@@ -78,9 +77,7 @@ export class SupervisorHandle implements Links {
     for (const { port, at } of ready.gates) handle.#gates.set(port, at);
     for (const { from, to, at } of ready.privateGates) handle.#privateGates.set(`${from}>${to}`, at);
     handle.hostPids = ready.hosts;
-    child.on('message', (message: unknown, socket) =>
-      handle.#onMessage(message as SupervisorResponse | SupervisorEvent, socket as Socket | undefined),
-    );
+    child.on('message', (message: unknown) => handle.#onMessage(message as SupervisorResponse | SupervisorEvent));
     return handle;
   }
 
@@ -149,12 +146,6 @@ export class SupervisorHandle implements Links {
   ): Promise<Awaited<ReturnType<HostCalls[Method]>>> {
     const { result } = await this.#request({ do: 'hosts', method, with: args });
     return result as Awaited<ReturnType<HostCalls[Method]>>;
-  }
-
-  /** See `PublishedPorts.connect`. Undefined without namespaces too. */
-  async connectToHost(target: Address): Promise<Socket | undefined> {
-    if (this.hostPids === undefined) return undefined;
-    return (await this.#request({ do: 'connect', target }).catch(() => undefined))?.socket;
   }
 
   async foreignPorts(ports: readonly number[]): Promise<readonly number[]> {
@@ -227,9 +218,9 @@ export class SupervisorHandle implements Links {
     return response;
   }
 
-  #onMessage(message: SupervisorResponse | SupervisorEvent, socket: Socket | undefined): void {
+  #onMessage(message: SupervisorResponse | SupervisorEvent): void {
     if ('id' in message) {
-      this.#pending.get(message.id)?.resolve(message.ok ? { ...message, socket } : message);
+      this.#pending.get(message.id)?.resolve(message);
       this.#pending.delete(message.id);
     } else if (message.event === 'bind') bindPort(this.#child, message.binding, message.port);
     else this.onSighting(message.sighting);

@@ -1,6 +1,5 @@
 /** The IPC protocol between the harness and its supervisor. Every request gets a response. */
 
-import type { Socket } from 'node:net';
 import type { Link, LinkQuality } from '../../../nemesis/cluster.ts';
 import type { ProxyLogin, ServiceKind } from '../../../system-under-test/contract/service.ts';
 import type { Address } from '../../client/http-transport.ts';
@@ -70,8 +69,6 @@ export type SupervisorRequest =
   | { readonly do: 'release'; readonly pid: number }
   | { readonly do: 'control'; readonly request: ProxyRequest }
   | { readonly do: 'statements' }
-  /** The response comes with a connection to this published port, unless that has failed. */
-  | { readonly do: 'connect'; readonly target: Address }
   | { readonly do: 'hosts'; readonly method: keyof HostCalls; readonly with: readonly unknown[] }
   /** Returns those of the source ports that no proxy has used. */
   | { readonly do: 'foreign-ports'; readonly ports: readonly number[] }
@@ -91,8 +88,6 @@ export type SupervisorResponse =
   | {
       readonly id: number;
       readonly ok: true;
-      /** It travels beside the message. */
-      readonly socket?: Socket | undefined;
       readonly ports?: readonly number[];
       readonly report?: ProxyReport;
       /** Of a `HostCalls` method. */

@@ -113,7 +113,7 @@ class Supervisor {
   perform(
     request: Exclude<
       SupervisorRequest,
-      { do: 'control' | 'statements' | 'connect' | 'hosts' | 'foreign-ports' | 'relay' | 'gate-relay' }
+      { do: 'control' | 'statements' | 'hosts' | 'foreign-ports' | 'relay' | 'gate-relay' }
     >,
   ): void {
     switch (request.do) {
@@ -211,7 +211,6 @@ async function handleCall({ id, request }: SupervisorCall, supervisor: Superviso
   try {
     if (request.do === 'control') return { id, ok: true, report: supervisor.control(request.request) };
     if (request.do === 'statements') return { id, ok: true, statements: supervisor.recorder?.statements ?? [] };
-    if (request.do === 'connect') return { id, ok: true, socket: await supervisor.hosts?.connect(request.target) };
     if (request.do === 'foreign-ports') return { id, ok: true, ports: supervisor.sourcePorts.foreign(request.ports) };
     if (request.do === 'relay') return { id, ok: true, ports: [await supervisor.relay(request.link, request.target)] };
     if (request.do === 'gate-relay')
@@ -243,8 +242,7 @@ process.on('message', async (call: SupervisorCall | BoundPort, socket) => {
   if ('binding' in call) return bindings[call.binding]?.(call.code ?? (socket as Server | UdpSocket));
   const response = await handleCall(call, supervisor);
   isShutDown ||= call.request.do === 'dismiss' && response.ok;
-  const connection = response.ok ? response.socket : undefined;
-  process.send?.({ ...response, socket: undefined }, connection, {}, () => isShutDown && process.exit(0));
+  process.send?.(response, undefined, {}, () => isShutDown && process.exit(0));
 });
 const ready = await supervisor.open();
 // The harness may have died before the disconnect listener was installed.

@@ -1,6 +1,5 @@
 import type { Cluster, NodeName } from '../../../../nemesis/cluster.ts';
 import { addressBookOf } from '../../../client/address-book.ts';
-import type { Shortcut } from '../../../client/connector.ts';
 import { type Address, HttpTransport } from '../../../client/http-transport.ts';
 import type { Performer } from '../../../client/performer.ts';
 import type { Transport } from '../../../client/transport.ts';
@@ -45,7 +44,6 @@ export class ClusterClients {
       time,
       headers: this.#headers,
       addressBook: this.#addressBook,
-      shortcut: plan.proxiesClients ? undefined : this.#shortcut,
       addressOf: (node) => (isQuarantined(node) ? undefined : this.#addressOf(node)),
     });
     await Promise.all([
@@ -66,7 +64,6 @@ export class ClusterClients {
       this.#headers,
       plan.system.connections,
       this.#addressBook,
-      this.#shortcut,
     );
   }
 
@@ -91,8 +88,6 @@ export class ClusterClients {
   get #started(): LocalClients {
     return defined(this.#clients, 'the clients are used only after their start');
   }
-
-  readonly #shortcut: Shortcut = (host, port) => this.#options.supervisor.handle.connectToHost({ host, port });
 
   readonly #addressBook = () => addressBookOf(this.#options.plan, (node) => this.#options.addresses.allOf(node));
 }

@@ -2,10 +2,8 @@
  * A network in which each node is a host. It runs in the supervisor, which the harness has started in a namespace of its own,
  * and it ends with that process.
  */
-import type { Socket } from 'node:net';
 import type { Link, LinkQuality, NodeName } from '../../../../nemesis/cluster.ts';
 import { allLinks } from '../../../../nemesis/faults/partition-shapes.ts';
-import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
 import { defined } from '../../../support/defined.ts';
 import type { ProbeResult } from '../link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../proxy-control.ts';
@@ -179,10 +177,6 @@ export class HostNetwork {
 
   get pids(): HostPids {
     return { hub: this.#hub.pid, nodes: this.#hosts.slice(1).map(({ pid }) => pid) };
-  }
-
-  connect(target: Endpoint): Promise<Socket | undefined> {
-    return this.#published.connect(target);
   }
 
   async close(): Promise<void> {

@@ -58,20 +58,6 @@ export class PublishedPorts {
     await Promise.all([...closing.map(async ([, socket]) => (await socket)?.close()), ...this.#open.values()]);
   }
 
-  /**
-   * Opens the connection that the relay of this port would open. The harness then uses it directly, so that its requests do
-   * not pass through this process. Undefined if the port is not published, or the connection fails.
-   */
-  async connect({ host, port }: Endpoint): Promise<net.Socket | undefined> {
-    const relayAt = (address: string) => this.#open.get(keyOf({ protocol: 'tcp', host: address, port }));
-    if (!host.startsWith('127.') || (await (relayAt(host) ?? relayAt(anyAddress))) === undefined) return undefined;
-    return new Promise((resolve) => {
-      // Whatever this process read would be lost.
-      const socket = new net.Socket().setNoDelay().pause();
-      socket.on('error', () => resolve(undefined)).connect(port, host, () => resolve(socket));
-    });
-  }
-
   #portsOf(listener: HostListener, all: readonly HostListener[]): PublishedPort[] {
     const { protocol, host, port, owner } = listener;
     const { sharesLoopback, ports } = this.#layout;
