@@ -13,10 +13,13 @@ import { contextOf, type DrawnRun } from './drawn-run.ts';
 
 /** A user's own operation, such as `lookup`, may mean anything. Only those of brokers have unmistakable names. */
 const ofBrokers = ['queue', 'log'];
-/** It subtracts, which a system need not allow just because it has a counter. */
-const subtracting = 'pn-counter';
-/** A correct system with weak reads fails these: they move between nodes, or give the replicas a fixed time. */
-const needingCurrentReads = ['sessions', 'deletes'];
+/**
+ * One subtracts, which a system need not allow just because it has a counter. The other needs more load than a companion
+ * gets, and `set` finds the same bugs.
+ */
+const onlyByName = ['pn-counter', 'sessions'];
+/** It gives the replicas a fixed time, so a correct system with weak reads can fail it. */
+const needingCurrentReads = ['deletes'];
 
 /** Those that the user has named, or else all that the system supports. The most common come first. */
 export function searchedWorkloads(overrides: CampaignOverrides): string[] {
@@ -29,7 +32,7 @@ export function searchedWorkloads(overrides: CampaignOverrides): string[] {
     .filter(isKnown)
     .filter((workload) => !areWeak(system.reads) || !needingCurrentReads.includes(workload.name))
     // A config may replace a workload with one of its own.
-    .filter((workload) => workload.name !== subtracting && workloadNamed(workload.name) === workload)
+    .filter((workload) => !onlyByName.includes(workload.name) && workloadNamed(workload.name) === workload)
     .map((workload) => workload.name);
   return [...new Set([...matrixWorkloads(overrides), ...others])];
 }

@@ -266,5 +266,5 @@ test.each([
     delete: post('/write', 'key'),
   };
   const { scope } = planned({ system: systemWith({ operations: { ...operations, ...more }, ...fields }) });
-  expect(['sessions', 'deletes'].map((name) => name in scope!.allowed)).toEqual([has, has]);
+  expect(['sessions', 'deletes'].map((name) => name in scope!.allowed)).toEqual([false, has]);
 });
