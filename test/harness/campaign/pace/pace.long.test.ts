@@ -180,8 +180,11 @@ test.each([
   const request = { file: undefined, shard: undefined, freshSeed: 1, system: 'etcd' };
   const { runs } = planCampaign(request).atPace({ base: trial(1, 1000, measured) });
   const shared = runs.map((run) => run.plan as RunPlan).filter((one) => one.request.workload.includes('+'));
-  const totals = shared.map((one) => [one, ...companionPlans(one)].reduce((sum, { rate }) => sum + rate, 0));
-  expect(totals.length).toBeGreaterThan(2);
-  // Each rate is rounded.
-  expect(Math.max(...totals)).toBeLessThan(1.15 * limit);
+  expect(shared.length).toBeGreaterThan(2);
+  for (const main of shared) {
+    const companions = companionPlans(main);
+    const total = [main, ...companions].reduce((sum, { rate }) => sum + rate, 0);
+    // The rate of each companion is rounded.
+    expect(total).toBeLessThanOrEqual(limit + companions.length / 2);
+  }
 });
