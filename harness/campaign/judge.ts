@@ -70,7 +70,7 @@ function ofListedRun(run: CampaignRun): Requirement[] {
   }));
 }
 
-/** Nobody asked for this run's combination, so each of its parts may have passed in another run. */
+/** The search chose this combination, so it is enough if each of its parts has passed in some run. */
 function ofDrawnRun(run: CampaignRun): Requirement[] {
   const { workload, nodes, setup = {}, isCompanion } = run;
   const faults = faultsOf(run).map((fault) => (faultNameIn(fault) === walkName ? walkName : fault));
@@ -127,7 +127,7 @@ export function judgeCampaign(record: CampaignRecord): Judgement {
   const whyTolerated = isSearch ? 'they count as not tested' : 'passing runs tested the same';
   const lines = [
     ...(tolerated.length > 0 ? [`tolerated: ${ofAll(tolerated)} undecided; ${whyTolerated}`] : []),
-    ...(isSearch && toleratedShare === undefined ? refuse(thin, 'the machine was too busy to tell') : []),
+    ...(isSearch && toleratedShare === undefined ? refuse(thin, 'the machine was overloaded') : []),
     ...[...byGap].flatMap(([gap, same]) => (gap ? refuse(same, whyUnmet(gap)) : [])),
     ...(toleratedShare === undefined
       ? []

@@ -102,6 +102,6 @@ const rankOf = ({ kind }: Doubt): number => doubtKinds.indexOf(kind);
 /** `suspect (no-recovery): n1 did not become ready`. */
 export const describeDoubt = (one: Doubt): string => `${one.class} (${one.kind}): ${one.what}`;
 
-/** The system looked wrong, but the machine was too busy to tell. */
+/** The system looked wrong, but an overloaded machine may be the cause. */
 export const blamesOverload = (doubts: readonly Pick<Doubt, 'kind'>[] = []): boolean =>
   doubts.some(({ kind }) => kind === 'overload');

@@ -20,7 +20,7 @@ export class LeastTried {
     this.#random = stream(seed, 'least tried');
   }
 
-  /** The choices must be told apart by `String`. */
+  /** Each choice must convert to a different string. */
   pick<Choice>(question: Question<Choice>): Choice {
     return defined(this.pickSome(1, question)[0], 'a question has choices');
   }

@@ -58,7 +58,7 @@ export const withoutSecrets = (line: string, system: Pick<System, 'redact'>): st
 const matchGroupNs = 1e9;
 const maxMatchGroups = 1000;
 
-/** The times of an event only have to tell the steps of a walk apart. */
+/** The times of an event only have to distinguish the steps of a walk. */
 const eventGroupNs = 1e8;
 const maxEventTimes = 1000;
 

@@ -45,7 +45,7 @@ test('the service of each step is judged by the operations that began in it', ()
   });
 });
 
-test('an election is told apart by who won it', () => {
+test('elections are distinguished by their winner', () => {
   const { isolate, restart } = situationsOf({
     leaders: leaders(['n1', 0], ['n2', 120], ['n1', 150], ['n3', 230]),
     processes: [{ node: 'n3', event: 'start', atNs: 220 }],
