@@ -106,20 +106,20 @@ describe.runIf(canTrace)('crash points', { timeout: 300_000 }, () => {
     expect(verdict, why).toBe('pass');
   });
 
-  const raftAt = (role: string, ...more: string[]) => {
-    const at = `--at=load on ${role}: before the sync of log.log (after its write) #2`;
+  const raftAt = (phase: string, ...more: string[]) => {
+    const at = `--at=${phase}: before the sync of log.log (after its write) #2`;
     return json('run', '--system=raft-kv', '--nodes=3', '--workload=set', '--rate=100', at, ...more);
   };
 
   test('a crash of all nodes shows what replication hides', async () => {
-    // The leader flushes first. When a follower does, another node may have the writes on its disk, and keep them.
-    const { diagnosis, crash: record, why } = await raftAt('leader', '--nemesis=power:all', '--bug=ack-before-fsync');
+    // The nodes flush in any order. A point without a role stops all at the first flush, so no disk has the writes.
+    const { diagnosis, crash: record, why } = await raftAt('load', '--nemesis=power:all', '--bug=ack-before-fsync');
     expect(diagnosis?.kind, why).toBe('lost write');
     expect(record.crashes[0].nodes).toHaveLength(3);
   });
 
   test('a correct cluster survives the crash of a follower', async () => {
-    const { verdict, crash: record, why } = await raftAt('follower', '--nemesis=power');
+    const { verdict, crash: record, why } = await raftAt('load on follower', '--nemesis=power');
     expect(verdict, why).toBe('pass');
     expect(record.crashes[0].nodes).toHaveLength(1);
   });
