@@ -16,7 +16,8 @@ type Message =
   | { readonly vote: Vote; readonly isLate: boolean }
   /** Requests the blocks at these heights. */
   | { readonly lacking: readonly number[] }
-  | { readonly blocks: readonly CertifiedBlock[] };
+  | { readonly blocks: readonly CertifiedBlock[] }
+  | { readonly uncertified: readonly Block[] };
 
 export interface ArchiveParts {
   readonly id: NodeId;
@@ -231,9 +232,29 @@ export class Archive {
   #receive(from: NodeId, message: Message): void {
     if (this.#stopped) return;
     if ('blocks' in message) this.#restore(message.blocks);
-    else if ('lacking' in message) this.#sendBlocks(from, message.lacking);
+    else if ('uncertified' in message) this.#adopt(message.uncertified);
+    else if ('lacking' in message) this.#supply(from, message.lacking);
     else if (!this.#certificates.has(message.vote.height)) this.#count(message.vote);
     else if (message.isLate) this.#sendBlocks(from, [message.vote.height]);
+  }
+
+  #supply(node: NodeId, heights: readonly number[]): void {
+    this.#sendBlocks(node, heights);
+    const uncertified = heights
+      .filter((height) => !this.#certificates.has(height))
+      .flatMap((height) => this.#blocks.get(height) ?? []);
+    if (uncertified.length > 0) this.#parts.network.send(node, { uncertified } satisfies Message);
+  }
+
+  /**
+   * A node that installs a snapshot skips blocks, and their certificates may need its vote. Its own next block proves
+   * which block the log has produced.
+   */
+  #adopt(blocks: readonly Block[]): void {
+    for (const block of blocks.toReversed()) {
+      const isLinked = this.#blocks.get(block.height + 1)?.previous === block.hash;
+      if (isLinked && !this.#blocks.has(block.height) && this.#isSound(block, undefined)) this.addBlock(block);
+    }
   }
 
   #sendBlocks(node: NodeId, heights: readonly number[]): void {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeRecord, scanRecords } from '../../../../system-under-test/kit/world/record.ts';
-import type { Entry } from '../../../../system-under-test/reference/ledger/archive.ts';
+import { Archive, type Entry } from '../../../../system-under-test/reference/ledger/archive.ts';
 import { bugs } from '../../../../system-under-test/reference/ledger/bugs.ts';
 import { blockOf, genesisBlock, hashOf, rootOf } from '../../../../system-under-test/reference/ledger/chain/build.ts';
 import { forgedLog, rottenLog } from '../../../../system-under-test/reference/ledger/chain/damage.ts';
@@ -58,6 +58,51 @@ test('the root, the hash or the certificate reveals any change on disk', () => {
 test('a log without certified blocks cannot be corrupted or forged', () => {
   const log = encodeRecord({ block: chainOf([1])[0]! });
   for (const damaged of [rottenLog, forgedLog]) expect(damaged(log, 0.5)).toBeUndefined();
+});
+
+/** Archives that start with these uncertified blocks, after five rounds of upkeep. */
+async function archivesWith(held, heightOfLog) {
+  const members = Object.keys(held);
+  const receivers = new Map();
+  const timers = [];
+  const archives = await Promise.all(
+    members.map((id) =>
+      Archive.start({
+        id,
+        members,
+        rules,
+        cluster: 'test',
+        first: genesisBlock(2, 100, rules),
+        clock: { after: (_, callback) => timers.push(callback) },
+        network: {
+          send: (to, message) => queueMicrotask(() => receivers.get(to)(id, message)),
+          receive: (receiver) => receivers.set(id, receiver),
+        },
+        disk: { readLog: async () => held[id].map((block) => ({ block })), append() {}, sync: async () => {} },
+        fatal: (error) => expect.unreachable(error.message),
+        reached() {},
+      }),
+    ),
+  );
+  for (const archive of archives) archive.catchUp(() => heightOfLog);
+  for (let round = 0; round < 5; round++) {
+    await new Promise(setImmediate);
+    for (const callback of timers.splice(0)) callback();
+  }
+  return archives;
+}
+
+test('blocks are certified although half of the nodes have skipped them', async () => {
+  const chain = chainOf([1, 1, 1]);
+  const archives = await archivesWith({ n1: chain, n2: chain, n3: chain.slice(2), n4: chain.slice(2) }, 3);
+  for (const archive of archives) expect(archive.read(1, 3)).toEqual(chain);
+});
+
+test('a node does not vote for a skipped block that its next block does not link to', async () => {
+  const chain = chainOf([1, 1]);
+  const other = chainOf([2, 1]);
+  const archives = await archivesWith({ n1: other, n2: other, n3: chain.slice(1), n4: chain.slice(1) }, 2);
+  expect(archives.map(({ height }) => height)).toEqual([0, 0, 0, 0]);
 });
 
 test('every rule has a planted bug', () => {
