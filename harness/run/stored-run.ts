@@ -9,8 +9,10 @@ import { decisiveRun, summarise } from '../store/run-summary.ts';
 import { describeDiskErrorOfRun, hasNoSpace } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { shellCommand } from '../support/format.ts';
+import { monotonicMs } from '../support/host.ts';
 import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
+import { maxTimerMs } from '../support/time.ts';
 import { type Attempt, attemptRun, newDirectory, replayCommand } from './attempts/attempt.ts';
 import type { Outcome } from './attempts/conclude.ts';
 import type { RunOutcome } from './check-run.ts';
@@ -37,6 +39,8 @@ export interface StoredRun extends Outcome {
 
 /** Each takes minutes, and a finding that is not confirmed remains a suspect. */
 const maxConfirmedCompanions = 3;
+/** How long a confirmation may continue after the load of a search should have ended. */
+const confirmationGraceMs = 30_000;
 
 /**
  * Executes one run in its own directory, from cluster startup to the report, and shows progress on stderr.
@@ -67,7 +71,9 @@ async function confirmed(work: StoredRunOptions, first: StoredRun): Promise<Stor
   const { what, runs } = confirmation;
   if (!work.quiet) process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${what}`)}\n`);
   const notes = [`this run at normal speed confirms a finding of a run at speed ${record.speed}: ${what}`];
-  const common = { ...work, notes, stopOnViolation: true, loadEndsByMs: undefined, doubted: doubtedIn(work) };
+  using end = endOfConfirmation(work);
+  const signal = AbortSignal.any([work.signal, end.signal]);
+  const common = { ...work, signal, notes, stopOnViolation: true, loadEndsByMs: undefined, doubted: doubtedIn(work) };
   const verdicts: string[] = [];
   for (const { request, schedule } of runs) {
     const plan = planOf(request);
@@ -76,16 +82,30 @@ async function confirmed(work: StoredRunOptions, first: StoredRun): Promise<Stor
     if (control.verdict.verdict === 'violation') return control;
     await rm(control.directory, { recursive: true });
     if (work.signal.aborted) return finish(work, first.directory, first);
+    if (end.signal.aborted) break;
     verdicts.push(control.verdict.verdict);
   }
   const again = shellCommand([...replayCommand(first.directory), '--speed', '1']);
-  const ofRecipe = verdicts.length > 1 ? ', nor did a run that repeated its last faults' : '';
-  const text = `one replay at normal speed showed no violation (${verdicts[0]})${ofRecipe}; to replay all of the run: ${again}`;
+  const text = `${describeAttempts(verdicts)}; to replay all of the run: ${again}`;
   return finish(work, first.directory, {
     ...first,
     verdict: { ...first.verdict, notes: [...(first.verdict.notes ?? []), text] },
     observations: { ...first.observations, notes: [...first.observations.notes, { text }] },
   });
+}
+
+/** A search ends on time, even if a finding then remains a suspect. */
+function endOfConfirmation({ loadEndsByMs = Infinity }: StoredRunOptions): Disposable & { signal: AbortSignal } {
+  const end = new AbortController();
+  const leftMs = Math.min(maxTimerMs, loadEndsByMs + confirmationGraceMs - monotonicMs());
+  const timer = setTimeout(() => end.abort('the search has ended'), Math.max(0, leftMs));
+  return { signal: end.signal, [Symbol.dispose]: () => clearTimeout(timer) };
+}
+
+function describeAttempts([ofReplay, ofRecipe]: readonly string[]): string {
+  if (ofReplay === undefined) return 'the search ended before a replay at normal speed could confirm the finding';
+  const more = ofRecipe === undefined ? '' : ', nor did a run that repeated its last faults';
+  return `one replay at normal speed showed no violation (${ofReplay})${more}`;
 }
 
 const doubtedIn = ({ doubted, plan, schedule, isProvisional }: StoredRunOptions): readonly Instrument[] =>

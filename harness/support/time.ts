@@ -30,6 +30,9 @@ export const aborted = (signal: AbortSignal): Promise<void> =>
     else signal.addEventListener('abort', () => resolve(), { once: true });
   });
 
+/** A longer timer would fire at once. */
+export const maxTimerMs = 2 ** 31 - 1;
+
 export const nsPerMs = 1_000_000;
 export const nsPerSecond = 1_000_000_000;
 

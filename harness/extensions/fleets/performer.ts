@@ -8,6 +8,7 @@ import { environmentNamed } from '../../environments/catalogue.ts';
 import type { JobKind, JobResult, JobRunner, WorkUnit } from '../../run/jobs/job.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { maxTimerMs } from '../../support/time.ts';
 import { durationMs } from '../../support/units.ts';
 import { clusterFor } from './admission.ts';
 import { messageOf } from './connection.ts';
@@ -18,8 +19,6 @@ import { type Outcome, processName } from './protocol.ts';
 
 /** A rejection is a failure of the machine. After an abort, only a violation is a result. */
 export type Perform = (unit: WorkUnit, timeoutMs: number | undefined, stop: AbortSignal) => Promise<Outcome>;
-
-const maxTimerMs = 2 ** 31 - 1;
 
 /** Leaves time to start a cluster, recover and check on a slow machine. */
 const defaultTimeoutMs = ({ request }: WorkUnit): number =>

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { defaults, plan } from '../../../harness/run/plan.ts';
+import { runAndStore } from '../../../harness/run/stored-run.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 import { nightly } from '../../support/nightly.ts';
 import { canTrace } from '../environments/tracer/traced.ts';
@@ -37,6 +39,19 @@ describe.runIf(canTrace)('on fast clocks', () => {
     const summary = await run('crash');
     expect([summary.verdict, speedOf(summary)]).toEqual(['violation', undefined]);
     expect(summary.notes?.join()).toContain('confirms a finding of a run at speed 3');
+  });
+
+  test('a search that has ended leaves a crash unconfirmed, and says how to replay it', async () => {
+    const request = { system: server[1]!, workload: 'set', nodes: 1, rate: 60, timeLimit: '3s', speed: 3, seed: 1 };
+    const { verdict } = await runAndStore({
+      plan: plan({ ...defaults, ...request, bugs: [], options: { defect: 'crash' } }),
+      store: store.path,
+      signal: new AbortController().signal,
+      quiet: true,
+      loadEndsByMs: -Infinity,
+    });
+    expect(verdict).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('the clocks ran at speed 3') });
+    expect(verdict.notes?.join()).toMatch(/the search ended before a replay .* --speed 1/);
   });
 
   test("a watchdog's exit is undecided, also when the run is checked again", nightly, async () => {

@@ -2,6 +2,7 @@
 
 import { formatList } from '../../../../diagnosis/grammar.ts';
 import type { AcceptedFinding, DerivedRace, RaceSettings, RaceVerdict } from '../../../../store/race-record.ts';
+import { maxTimerMs } from '../../../../support/time.ts';
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../system/race.ts';
 import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
 import { asUndecided, type Decision, decide, type RaceTask } from '../search/decide.ts';
@@ -81,7 +82,7 @@ export class DerivedRaces {
     const signal = AbortSignal.any([interrupt, limit.signal]);
     const timer = setTimeout(
       () => limit.abort(`the time limit was reached (${settings.timeLimitMs / 1000}s)`),
-      Math.min(settings.timeLimitMs, 2 ** 31 - 1),
+      Math.min(settings.timeLimitMs, maxTimerMs),
     );
     testbed.traffic.onStray = (step) => this.#onStray(step);
     try {
