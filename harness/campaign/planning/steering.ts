@@ -17,6 +17,9 @@ import { basicRuns } from './opening-runs.ts';
 /** The share of the time for the runs without faults. The runs after them show the same bugs, only less clearly. */
 const calmShare = 1 / 7;
 
+/** A system that cannot start, or a broken machine, would otherwise fail in the same way until the time is over. */
+const maxErrorsInARow = 3;
+
 /** A run of the search, fitted to its pace. */
 export interface SearchRun {
   readonly drawn: DefaultRun;
@@ -30,6 +33,7 @@ export class Steering {
   /** They make up for thin runs, and take the places of the next walks. */
   readonly #repetitions: DefaultRun[] = [];
   #calmMs = 0;
+  #errorsInARow = 0;
 
   constructor(overrides: CampaignOverrides, seed: number, pace: Pace | undefined) {
     this.#overrides = overrides;
@@ -39,6 +43,7 @@ export class Steering {
 
   /** A thin run is repeated once. Thin companions of the opening get a cluster in which they have more of the load. */
   learn(drawn: DefaultRun, entry: CampaignRun): void {
+    this.#errorsInARow = entry.verdict === 'error' ? this.#errorsInARow + 1 : 0;
     if (entry.reached !== undefined) this.#exploration.add(entry.reached);
     if (drawn.purpose === 'calm' || drawn.isHurried) return;
     const { companions = [], main = [] } = Object.groupBy(judgedWorkloads({ runs: [entry] }).filter(isThin), (one) =>
@@ -54,6 +59,7 @@ export class Steering {
 
   /** Whether the run, or a repetition in its place, is worth its start and can end in time. */
   fits(run: SearchRun, leftMs: number): boolean {
+    if (this.#errorsInARow >= maxErrorsInARow) return false;
     if (run.drawn.purpose === 'calm') return this.#calmMs + this.#lengthMsOf(run.plan) <= calmShare * leftMs;
     return this.#canEnd(run, leftMs) || this.#repetitionFor(run, leftMs) !== undefined;
   }

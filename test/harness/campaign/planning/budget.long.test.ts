@@ -122,6 +122,15 @@ test('thin workloads of the opening take the place of a walk, until one has been
   expect(runs[4]).not.toBe('set');
 });
 
+test('a search of a system that never starts ends after three runs', () => {
+  const planned = planCampaign({ ...request, settings: { workloads: ['set'] } });
+  const timed = new TimedRuns(planned, () => 300_000, { earlier: new Map() });
+  let runs = 0;
+  for (let run = timed.admit(); run !== undefined && runs < 10; run = timed.admit(), runs++)
+    planned.steering!.learn(run.drawn!, { workload: 'set', verdict: 'error' } as never);
+  expect(runs).toBe(3);
+});
+
 test('a server that restarts slowly still loses its power', () => {
   const { runs } = search({ pace: paceOf(8000, 500), budgetMs: 540_000, settings: { workloads: ['set'], nodes: 1 } });
   const walks = runs.filter(({ plan, drawn }) => plan.nemesis.includes('walk') && !drawn!.isHurried);
