@@ -136,7 +136,8 @@ const restMs = 50;
 const overlapTimeoutMs = 5000;
 /**
  * The same before a walk, for a fault's first turn. Some systems need a failure detector's timeout and an election to
- * continue without a follower, so short turns would all fail, however often they were repeated.
+ * continue without a follower, so short turns would all fail, however often they were repeated. If the time of a failover is known,
+ * a first turn waits for three, also without a walk.
  */
 const slowOverlapTimeoutMs = 20_000;
 const companionOverlapMs = 1500;
@@ -533,8 +534,8 @@ async function waitForOverlap({ context, evidence, overlapMs }: FaultTrack, loss
   if (!hasQuorum(cluster.nodes, loss)) return true; // no operation can succeed now
   const hasOverlap = watchLoad?.(mustServe?.(loss) ? 'successes' : undefined) ?? (() => true);
   const haveAllOverlap = walk === undefined ? context.watchCompanions?.() : undefined;
-  const mayBeSlow = walk?.isServiceLost === false && evidence.length === 0;
-  const slowMs = mayBeSlow ? Math.max(slowOverlapTimeoutMs / speed, 3 * failoverMs) : 0;
+  const mayBeSlow = walk?.isServiceLost !== true && evidence.length === 0;
+  const slowMs = mayBeSlow ? Math.max(walk === undefined ? 0 : slowOverlapTimeoutMs / speed, 3 * failoverMs) : 0;
   const deadlineMs = Math.min(timeline.endMs, time.nowMs() + (overlapMs ?? Math.max(overlapTimeoutMs, slowMs)));
   while (!hasOverlap()) {
     if (signal.aborted || time.nowMs() >= deadlineMs) return false;

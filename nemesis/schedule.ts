@@ -39,6 +39,9 @@ const soloScaleBeforeWalk = 0.3;
 /** The maximum fraction of the time for the solo phase. */
 const soloShare = 0.65;
 
+/** A slower system gets longer faults and gaps. Otherwise it would notice few of them, and never recover in between. */
+const maxUsualFailoverMs = 3000;
+
 /** Per fault. Planning millions of turns at once would block signals and exhaust memory. */
 const maxPlannedTurns = 5000;
 
@@ -47,10 +50,18 @@ interface Window {
   readonly untilMs: number;
 }
 
-export function schedule(faults: readonly SchedulableFault[], timeLimitMs: number, seed: number): Turn[] {
+/** `failoverMs` is that of the system, if it is known. */
+export function schedule(
+  faults: readonly SchedulableFault[],
+  timeLimitMs: number,
+  seed: number,
+  failoverMs = 0,
+): Turn[] {
   const quietMs = Math.min(maxQuietMs, quietShare * timeLimitMs);
   const whole = { fromMs: quietMs, untilMs: timeLimitMs - quietMs };
   const walk = faults.find(({ drives }) => drives !== undefined);
+  // A walk measures its own pace.
+  const slowness = walk === undefined ? Math.max(1, failoverMs / maxUsualFailoverMs) : 1;
   const timed = faults.filter((fault) => fault.trigger === undefined && fault !== walk);
   const armed = faults
     .filter(({ trigger }) => trigger !== undefined)
@@ -60,11 +71,11 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
   const first = soloTurns(
     shuffled(stream(seed, 'overture'), mixing),
     whole,
-    walk === undefined ? 1 : soloScaleBeforeWalk,
+    walk === undefined ? slowness : soloScaleBeforeWalk,
   );
   const soloEndMs = first.reduce((end, { atMs, forMs }) => Math.max(end, atMs + forMs), quietMs);
   const within = (fault: SchedulableFault, window: Window): Turn[] =>
-    turns(fault, window, stream(seed, `rhythm of ${fault.name}`));
+    turns(slowed(fault, slowness), window, stream(seed, `rhythm of ${fault.name}`));
 
   const leftMs = whole.untilMs - soloEndMs;
   const shareMs = leftMs / (mixing.length === 0 ? 1 : 2) / exclusive.length;
@@ -80,6 +91,13 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
   const free = fromMs < whole.untilMs ? independent.flatMap((fault) => within(fault, { ...whole, fromMs })) : [];
   if (walk !== undefined) free.push({ fault: walk.name, atMs: fromMs, forMs: whole.untilMs - fromMs, solo: false });
   return [...armed, ...first, ...exclusiveTurns, ...free].sort((a, b) => a.atMs - b.atMs);
+}
+
+function slowed(fault: SchedulableFault, factor: number): SchedulableFault {
+  const { holdMs, gapMs, rigid, exclusive } = fault.timing;
+  if (rigid || exclusive) return fault;
+  const scaled = ([low, high]: readonly [number, number]): readonly [number, number] => [factor * low, factor * high];
+  return { name: fault.name, timing: { holdMs: scaled(holdMs), gapMs: scaled(gapMs) } };
 }
 
 /** Whether the time limit allows one turn of the fault. Only rigid faults can fail to fit. */

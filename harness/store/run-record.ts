@@ -130,6 +130,10 @@ export const runRecordSchema = z.object({
   timeLimitMs: z.number(),
   /** How long a client waited for a response. */
   requestTimeoutMs: z.number().exactOptional(),
+  /** The workload shared the cluster of another one. */
+  isCompanion: z.literal(true).exactOptional(),
+  /** How long a failover was expected to take, in real time. */
+  failoverMs: z.number().exactOptional(),
   /** How many times as fast the nodes' clocks were. All recorded times are real. Absent for 1. */
   speed: z.number().exactOptional(),
   seed: z.number(),

@@ -14,6 +14,18 @@ const check = (property: fc.IPropertyWithHooks<[number, number]> | fc.IProperty<
   fc.assert(property, { seed: 20261120, numRuns: 300 });
 
 describe('a schedule', () => {
+  test('gives a slow system the faults of a quick one, for longer', () => {
+    const basic = faults.filter(({ name }) => name === 'partition' || name === 'kill');
+    for (let seed = 0; seed < 100; seed++) {
+      const quick = schedule(basic, 9000, seed);
+      const slow = schedule(basic, 180_000, seed, 60_000);
+      expect(schedule(basic, 9000, seed, 3000)).toEqual(quick);
+      expect(slow.length).toBeGreaterThanOrEqual(4);
+      expect(slow.length).toBeLessThanOrEqual(2 * quick.length);
+      expect(Math.min(...slow.map(({ forMs }) => forMs))).toBeGreaterThanOrEqual(20 * 300);
+    }
+  });
+
   test('has every fault act at least twice, however short the time', () => {
     check(
       fc.property(limits, fc.integer(), (limitMs, seed) => {

@@ -1,5 +1,6 @@
 /** The outages that bear on a verdict. */
 import type { Availability, Outage } from '../../store/availability.ts';
+import type { RunRecord } from '../../store/run-record.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';
 import { noFault } from './measure.ts';
 import { lengthOf } from './periods.ts';
@@ -42,8 +43,16 @@ const weightOf = (outage: NamedOutage): number => lengthOf(outage) - (outage.kin
 export const openOutageIn = (availability: Availability | undefined, name: string): NamedOutage | undefined =>
   availability && outagesIn(availability).find(({ fault, isOpen }) => fault === name && isOpen);
 
+/** A fault ends soon after the main workload is served, so a companion's keys may not have had the time to fail over. */
+const companionFailoverMs = 20_000;
+
+/** For how long a correct system may serve nothing after a fault begins, as far as the run knows. */
+export const usualOutageMsOf = ({ failoverMs = 0, isCompanion }: RunRecord): number =>
+  Math.max(failoverMs, isCompanion ? companionFailoverMs : 0);
+
 /** For an outage that lasted until its fault or the load ended. */
-export const isNotablyLong = (open: Outage): boolean => lengthOf(open) >= unexplainedNs;
+export const isNotablyLong = (open: Outage, usualMs = 0): boolean =>
+  lengthOf(open) >= Math.max(unexplainedNs, usualMs * nsPerMs);
 
 /** `no write succeeded for 15.0 s during 'kill', although 2 of 3 nodes were healthy`. */
 export function describeOutage(outage: NamedOutage): string {

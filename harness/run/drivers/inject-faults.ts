@@ -30,6 +30,8 @@ const earlyLineMs = 1000;
 
 export interface FaultControl {
   readonly stop: AbortSignal;
+  /** In real time, aborts once the clients have stopped. Nothing can then show that the cluster serves. */
+  readonly idle: AbortSignal;
   readonly overtime: Overtime | undefined;
   /** Ends the faults and the load, because the cluster has stopped serving. */
   readonly endLoad: () => void;
@@ -52,14 +54,14 @@ export function stageOf({ options, running, recorder, activeRecording: recording
 /** Injects the run's faults at random times. All are healed when the promise resolves. */
 export function injectFaults(
   state: RunState,
-  { stop, overtime, endLoad }: FaultControl,
+  { stop, idle, overtime, endLoad }: FaultControl,
   varied: VariedLoad | undefined,
 ): Promise<NemesisReport> {
   const { options, running, activeClients: clients } = state;
   const { plan, environment } = options;
   const { time } = environment;
   const { faults } = state.faults;
-  const turns = scheduleOf(faults, plan.timeLimitMs, plan.seed);
+  const turns = scheduleOf(faults, plan.timeLimitMs, plan.seed, plan.failoverMs);
   state.plannedFaults = plannedFrom(state.nowNs, faults, turns);
   const { failoverMs, nodes, system } = plan;
   const wait = { running, health: system.health, nodes, time, signal: stop, stopsAtCrash: true };
@@ -84,7 +86,7 @@ export function injectFaults(
     journal: options.journal,
     failoverMs,
     speed: system.speed,
-    ...serviceWaits(state, running, stop, endLoad),
+    ...serviceWaits(state, running, AbortSignal.any([stop, idle]), endLoad),
     makeUp: overtime && makeUpOf(state),
     needsRestart: mayRestart ? needsRestart : undefined,
     varyLoad: varied?.vary,

@@ -95,8 +95,15 @@ export async function applyLoad(state: RunState, given: Load): Promise<void> {
   // Without companions, another promise would reorder the events of a simulation.
   const load: Promise<unknown> = others.length === 0 ? ownLoad : Promise.all([ownLoad, ...others]);
   load.catch(() => clientsFailed.abort()); // heal the faults even if the harness fails
+  const idle = new AbortController();
+  if (!environment.isVirtualTime) void Promise.allSettled([ownLoad]).then(() => idle.abort('idle'));
   const injectAndCheck = async (): Promise<ProgressTestResult | undefined> => {
-    state.nemesis = await given.faults({ stop: stopFaults, overtime, endLoad: () => decided.abort() });
+    state.nemesis = await given.faults({
+      stop: stopFaults,
+      idle: idle.signal,
+      overtime,
+      endLoad: () => decided.abort(),
+    });
     loadEnd.faultsEnded();
     if (hasLimit) recording.faultsEnded(state.nemesis.endedAtMs);
     return limits && (await loseMinority(state, { endNs, limits, stop: stopFaults }));

@@ -44,6 +44,8 @@ export function recordOf(state: RunState): RunRecord {
     rate: plan.rate,
     timeLimitMs: plan.timeLimitMs,
     requestTimeoutMs: plan.workload.timeoutMs,
+    ...(state.isCompanion && { isCompanion: true as const }),
+    ...(plan.failoverMs !== undefined && { failoverMs: plan.failoverMs }),
     ...(plan.system.speed !== undefined && { speed: plan.system.speed }),
     seed: plan.seed,
     bugs: [...plan.bugs],

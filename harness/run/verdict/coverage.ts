@@ -39,6 +39,8 @@ export interface CoverageInput extends FaultClaims {
   /** The part of the system that a fault on a minority may stop. See `vulnerablePartOf`. */
   readonly servedBy?: string | undefined;
   readonly availability?: Availability | undefined;
+  /** See `usualOutageMsOf`. */
+  readonly usualOutageMs?: number;
   /** For a system that need not be available during faults. Replaces the default counts. */
   readonly minCounts?: MinCounts | undefined;
   /** Why the cluster never became ready or never recovered; undefined when it did. */
@@ -234,7 +236,7 @@ export function exercised(
     history,
     operations,
     ...input
-  }: Pick<CoverageInput, 'history' | 'operations' | 'availability' | 'servedBy' | 'minCounts'>,
+  }: Pick<CoverageInput, 'history' | 'operations' | 'availability' | 'servedBy' | 'minCounts' | 'usualOutageMs'>,
   fault: string,
   windows: readonly FaultWindow[],
 ): CoverageCheck {
@@ -265,7 +267,8 @@ export function exercised(
             `while it was proven active: ${during.description} (at least ${minOkDuringFault} of each needed)`;
     if (ok || unserved === undefined || windows.length === 0) return { ...about, ok, what };
     // During a short fault, a slow failover looks the same as none.
-    const suspect = isNotablyLong(unserved) && ({ doubt: 'outage', atNs: unserved.fromNs } as const);
+    const suspect =
+      isNotablyLong(unserved, input.usualOutageMs) && ({ doubt: 'outage', atNs: unserved.fromNs } as const);
     return { ...about, ok, what: `${describeOutage(unserved)}; ${what}`, cause: 'outage', ...suspect };
   }
   const tried = countTried(history, windows);

@@ -7,6 +7,7 @@ import { type CoverageCheck, condition } from '../../store/conditions.ts';
 import { incidentIn } from '../../store/observations.ts';
 import { type Finding, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { weakReadNotes } from '../../workloads/weak-reads.ts';
+import { usualOutageMsOf } from '../availability/outages.ts';
 import { assertionCheckers } from './assertions.ts';
 import { unlessAssumed } from './assumptions.ts';
 import { claimsOf } from './claimed-faults.ts';
@@ -73,6 +74,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       rare: workload.isOwn ? undefined : workload.occasional,
       servedBy: vulnerablePartOf(run),
       minCounts: run.minCounts,
+      usualOutageMs: usualOutageMsOf(run),
       isVirtualTime: observations.isVirtualTime,
       isReplay: observations.isReplay,
       isRecoveryDelayed:

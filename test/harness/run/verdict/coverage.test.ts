@@ -249,3 +249,14 @@ describe('a failed check gives an accurate reason', () => {
     expect(said('response size', events)).toMatch(/^1 operation ended with too-large/);
   });
 });
+
+test('an outage until the end of a fault is suspect only if a failover takes less', () => {
+  const read = { fromNs: 0, toNs: 7e9, healthy: ['n2', 'n3'], unsuccessful: 30, isOpen: true as const };
+  const availability = { nodes: 3, okDuringFaults: 0, faults: [{ fault: 'kill', healthyMs: 7000, outages: { read } }] };
+  const events = [...operations(100, 0), ...killNotes, ...operations(30, 1.2e9, 'fail')];
+  const doubtWith = (usualOutageMs: number) =>
+    checks(events, { availability, usualOutageMs }).find(({ cause }) => cause === 'outage');
+  expect(doubtWith(1000)).toMatchObject({ ok: false, doubt: 'outage' });
+  expect(doubtWith(60_000)).toMatchObject({ ok: false });
+  expect(doubtWith(60_000)).not.toHaveProperty('doubt');
+});
