@@ -130,6 +130,9 @@ function distribute(
   }
 }
 
+/** The number of indeterminate operations. */
+export const unknownCountOf = ({ ops, events }: Part): number => 2 * ops.length - events.length;
+
 /** The fate of an operation in `weakened`. */
 export const GONE = 0;
 export const MAYBE = 1;

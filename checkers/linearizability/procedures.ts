@@ -1,9 +1,11 @@
 import { counter } from '../models/counter.ts';
+import { kv } from '../models/kv.ts';
 import type { AnyModel } from '../models/model.ts';
 import { models } from '../models/models.ts';
 import { hasMember } from '../models/optional-members.ts';
-import { likelyOrder } from './likely-order/likely-order.ts';
+import { likelyOrder, likelyOrderOfLocks } from './likely-order/likely-order.ts';
 import { counterBeam } from './monitors/counter/beam.ts';
+import { counterMonitor } from './monitors/counter/counter.ts';
 import { monitorFor } from './monitors/monitors.ts';
 import { registerBeam } from './monitors/register/beam.ts';
 import type { Procedure } from './procedure.ts';
@@ -15,8 +17,10 @@ export function proceduresFor(model: AnyModel): readonly Procedure[] {
   return [
     ...(model.cell === undefined ? [] : [zones, registerBeam]),
     ...(monitor === undefined ? [] : [monitor]),
-    ...((model as unknown) === counter ? [counterBeam] : []),
+    ...((model as unknown) === kv ? [counterMonitor] : []),
+    ...([counter, kv].some((one: unknown) => one === model) ? [counterBeam] : []),
     ...(hasMember(model, 'orderHint') || isOpaque(model) ? [likelyOrder] : []),
+    ...(model.timed && models.has(model.name) ? [likelyOrderOfLocks] : []),
   ];
 }
 

@@ -47,6 +47,19 @@ export class Frontier {
     if (other.newest > this.newest) this.newest = other.newest;
   }
 
+  /** The writers whose entries are higher here. Shared chunks cost nothing. */
+  aheadOf(other: Frontier): number[] {
+    const writers: number[] = [];
+    for (let at = 0; at < this.chunks.length; at++) {
+      const mine = this.chunks[at]!;
+      const theirs = other.chunks[at] ?? emptyChunk;
+      if (mine === theirs) continue;
+      for (let offset = 0; offset < chunkSize; offset++)
+        if (mine[offset]! > theirs[offset]!) writers.push(at * chunkSize + offset);
+    }
+    return writers;
+  }
+
   copy(): Frontier {
     const copy = new Frontier();
     copy.chunks = this.chunks.slice();

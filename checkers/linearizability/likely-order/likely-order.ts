@@ -1,4 +1,5 @@
 import { hasMember } from '../../models/optional-members.ts';
+import { unknownCountOf } from '../part.ts';
 import type { Procedure } from '../procedure.ts';
 import { ClassTable } from '../search/class-table.ts';
 import { Transitions } from '../search/transitions.ts';
@@ -23,7 +24,7 @@ export const likelyOrder: Procedure = {
   name: 'likely-order',
   decide({ model, history, part, initial }, checkpoint) {
     const isWorthwhile = (unknown: number) => hasMember(model, 'orderHint') || unknown >= minUnknown;
-    if (!isWorthwhile(2 * part.ops.length - part.events.length)) return undefined;
+    if (!isWorthwhile(unknownCountOf(part))) return undefined;
     const classes = new ClassTable(model, history);
     const classOf = classes.classify(part, undefined, checkpoint);
     if ('kind' in classOf) return undefined;
@@ -43,4 +44,13 @@ export const likelyOrder: Procedure = {
     }
     return undefined;
   },
+};
+
+/** The search considers every earlier indeterminate operation at each move. That is cheap as long as there are few. */
+const minUnknownOfLocks = 100;
+
+export const likelyOrderOfLocks: Procedure = {
+  name: likelyOrder.name,
+  decide: (subproblem, checkpoint) =>
+    unknownCountOf(subproblem.part) < minUnknownOfLocks ? undefined : likelyOrder.decide(subproblem, checkpoint),
 };

@@ -58,6 +58,12 @@ export class KeyStates {
     return within(this.#absent, window);
   }
 
+  /** The closed intervals in which the key cannot have been absent. */
+  certainlyPresent(): Span[] {
+    const gaps = this.#absent.map(({ until }, at) => ({ from: until, until: this.#absent[at + 1]?.from ?? Infinity }));
+    return gaps.filter(({ from }) => from !== Infinity);
+  }
+
   /** The parts of `window` in which it can have had this value, or any value if that is undefined. */
   presentIn(window: Span, value?: Value): Span[] {
     return within(value === undefined ? this.#present : (this.#byValue.get(canonical(value)) ?? []), window);

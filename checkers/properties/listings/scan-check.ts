@@ -3,6 +3,7 @@ import type { Violations } from '../../framework/violations.ts';
 import type { History } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
 import { firstIndex } from '../common/first-index.ts';
+import { ExistingKeys } from './existing-keys.ts';
 import { type Change, KeyStates, type Span } from './key-states.ts';
 import type { Entry, ListingHistory, Page, Scan } from './scans.ts';
 
@@ -27,6 +28,7 @@ export class ScanCheck {
   readonly #budget: Budget;
   readonly #states: ReadonlyMap<string, KeyStates>;
   readonly #sortedKeys: readonly string[];
+  readonly #existing: ExistingKeys;
 
   constructor(history: History, { changes, failed }: ListingHistory, violations: Violations, budget: Budget) {
     this.#history = history;
@@ -35,6 +37,7 @@ export class ScanCheck {
     this.#budget = budget;
     this.#states = new Map(Array.from(changes, ([key, ofKey]) => [key, new KeyStates(ofKey)]));
     this.#sortedKeys = [...changes.keys()].sort();
+    this.#existing = new ExistingKeys(this.#sortedKeys.map((key) => this.#statesOf(key)));
   }
 
   /** Returns how many keys had to appear, if the scan reached its end, and otherwise 0. */
@@ -46,7 +49,7 @@ export class ScanCheck {
       from: Number(this.#history.invokedAt[first.op]),
       until: Number(this.#history.completedAt[op]),
     });
-    const covered = this.#keysCoveredBy(scan, scan.pages);
+    const covered = this.#keysCoveredBy(scan, scan.pages, windowTo(last));
     const lasting = covered.filter((key) => this.#statesOf(key).absentIn(windowTo(last)).length === 0);
     const anomaly =
       this.#wrongEntry(scan, windowTo, new Set(lasting)) ??
@@ -63,9 +66,9 @@ export class ScanCheck {
 
   /**
    * The written keys that these consecutive pages must have looked at. A key between two pages belongs to neither,
-   * because a cursor can point anywhere between them.
+   * because a cursor can point anywhere between them. A key that can have been absent throughout `window` may be left out.
    */
-  #keysCoveredBy(scan: Scan, pages: readonly Page[]): string[] {
+  #keysCoveredBy(scan: Scan, pages: readonly Page[], window: Span): string[] {
     const isFromStart = pages[0] === scan.pages[0];
     const isToEnd = pages.at(-1)?.cursor === null;
     const keys = pages.flatMap(({ entries }) => entries.map(({ key }) => key));
@@ -75,10 +78,11 @@ export class ScanCheck {
     const [low = scan.lowest, high] = scan.order === 'descending' ? ends.toReversed() : ends;
     const isBeyond = (key: string): boolean => !scan.includes(key) || (high !== undefined && key > high);
     const lowest = low > scan.lowest ? low : scan.lowest;
-    return this.#sortedKeys.slice(
-      firstIndex(this.#sortedKeys, (key) => key >= lowest),
-      firstIndex(this.#sortedKeys, (key) => key >= lowest && isBeyond(key)),
-    );
+    const from = firstIndex(this.#sortedKeys, (key) => key >= lowest);
+    const to = firstIndex(this.#sortedKeys, (key) => key >= lowest && isBeyond(key));
+    const existing = this.#existing.during(window, (to - from) / 2);
+    if (existing === undefined) return this.#sortedKeys.slice(from, to);
+    return existing.filter((rank) => rank >= from && rank < to).map((rank) => this.#sortedKeys[rank]!);
   }
 
   #wrongEntry(scan: Scan, windowTo: (page: Page) => Span, lasting: ReadonlySet<string>): Anomaly | undefined {
@@ -164,7 +168,7 @@ export class ScanCheck {
       let moments = [window];
       /** The keys that rule out some moment. */
       const limiting: string[] = [];
-      for (const key of new Set([...shown.keys(), ...this.#keysCoveredBy(scan, pages)])) {
+      for (const key of new Set([...shown.keys(), ...this.#keysCoveredBy(scan, pages, window)])) {
         const left = moments.flatMap((span) => spansOf(key, span));
         if (lengthOf(left) < lengthOf(moments)) limiting.push(key);
         moments = left;

@@ -6,9 +6,9 @@ import type { RegisterHistory } from './register-history.ts';
 
 /**
  * For a read of a register: the writes to its key that must be visible to it. A write may be left out if it causally
- * precedes another one in the result.
+ * precedes another one in the result. With `onlyUnseen`, so may the write that the read returned, and those before it.
  */
-export type RequiredWrites = (read: number) => readonly number[];
+export type RequiredWrites = (read: number, onlyUnseen: boolean) => readonly number[];
 
 export type Requirement = (registers: RegisterHistory, budget: Budget) => RequiredWrites;
 
@@ -27,7 +27,8 @@ export const writesAlreadyRead: Requirement = (registers) => {
 /** Causal consistency. */
 export const causalPast: Requirement = (registers) => {
   const written = new KeyIndex(registers, 'written');
-  return (read) => written.before(read, (chain) => registers.order.clocks[read]!.get(chain) + 1);
+  return (read, onlyUnseen) =>
+    written.before(read, onlyUnseen, (chain) => registers.order.clocks[read]!.get(chain) + 1);
 };
 
 /** Monotonic writes: the writes that a client made before one that the reader has read. */
@@ -99,13 +100,13 @@ function prerequisitesOfObserved(
     addWrite(knownAt[row], source[row]!, knownAt);
   }
   const observed = new KeyIndex(registers, 'observed');
-  return (read) => {
+  return (read, onlyUnseen) => {
     if (previous[read] === ABSENT) return [];
     const known = knownAt[previous[read]!]!;
     const write = source[read]!;
     const isAhead = (later: number): boolean => order.precedes(write, later) && isPrerequisite(write, later, knownAt);
     const ahead = write < 0 ? [] : observed.inSession(read).filter(isAhead);
-    return [...ahead, ...index.before(read, (chain) => known.get(chain))];
+    return [...ahead, ...index.before(read, onlyUnseen, (chain) => known.get(chain))];
   };
 }
 
@@ -142,11 +143,18 @@ class KeyIndex {
     return upTo(this.byKey.get(steps.key[read]!)?.get(chain[read]!), read);
   }
 
-  /** The writes of the read's key in each chain before the row that `limit` returns for it. */
-  before(read: number, limit: (chain: number) => number): readonly number[] {
+  /**
+   * The writes of the read's key in each chain before the row that `limit` returns for it. Those rows must causally
+   * precede the read. Each timeout starts a chain, so `onlyUnseen` skips those that add nothing to the returned write.
+   */
+  before(read: number, onlyUnseen: boolean, limit: (chain: number) => number): readonly number[] {
+    const { steps, source, order } = this.registers;
+    const byChain = this.byKey.get(steps.key[read]!);
+    if (byChain === undefined) return [];
+    const returned = source[read]!;
+    const chains = onlyUnseen && returned >= 0 ? order.clocks[read]!.aheadOf(order.clocks[returned]!) : byChain.keys();
     const writes = new Set<number>();
-    for (const [chain, entries] of this.byKey.get(this.registers.steps.key[read]!) ?? [])
-      for (const write of upTo(entries, limit(chain))) writes.add(write);
+    for (const chain of chains) for (const write of upTo(byChain.get(chain), limit(chain))) writes.add(write);
     return [...writes];
   }
 }

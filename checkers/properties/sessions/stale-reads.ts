@@ -45,7 +45,7 @@ export const staleReads =
     for (const [read, write] of source.entries()) {
       if (write === ABSENT) continue;
       if (++reads % 1000 === 0) budget.checkDeadline();
-      const required = requiredOf(read);
+      const required: readonly number[] = requiredOf(read, isTested);
       isTested ||= required.length > 0;
       const newer = required.find((other) => write === INITIAL || order.precedes(write, other));
       if (newer !== undefined) report('missing', read, () => explainStale(registers, read, newer));

@@ -55,6 +55,7 @@ export class SetHistory {
   private readonly reads: number[] = [];
   /** The reads marked as final, which ran after the system had time to converge. */
   private readonly finals: number[] = [];
+  private finalContents: readonly ReadonlySet<SetElement>[] | undefined;
   private readonly duplicates = new Map<number, number>();
 
   private readonly skippedWrites: SkippedWrites;
@@ -255,7 +256,10 @@ export class SetHistory {
   private checkAgreement(element: SetElement, breaches: Violations): void {
     const { id, addedBy, seenBy, startedAt } = element;
     if (element.isLost || element.acknowledgedBy !== ABSENT || seenBy === ABSENT || startedAt === NEVER) return;
-    const read = this.finals.find((op) => startedAt < readStartOf(this.history, op) && !this.contains(op, element));
+    this.finalContents ??= this.finals.map((op) => new Set(this.contents(op)));
+    const read = this.finals.find(
+      (op, at) => startedAt < readStartOf(this.history, op) && !this.finalContents?.[at]?.has(element),
+    );
     if (read === undefined) return;
     this.reportLost(element, breaches, () => ({
       why: `${this.show(id)} was seen by a read, and ${this.finalReadMisses(read) ?? 'a final read misses it'}`,

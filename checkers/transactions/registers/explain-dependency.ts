@@ -14,6 +14,8 @@ export function registerDependencyExplainer(
   { source, readKind }: RegisterAnalysis,
 ): DependencyExplainer {
   const { history, first, op, key, value } = micro;
+  /** The rows that read each version. */
+  let readsByVersion: ReadonlyMap<number, readonly number[]> | undefined;
 
   return rowPairExplainer(micro, (a, b, kind, name) => (kind === WR ? seen(a, b, name) : replaced(a, b, kind, name)));
 
@@ -77,7 +79,12 @@ export function registerDependencyExplainer(
 
   /** All transactions that wrote or read the given version of a key. */
   function accessorsOf(version: number, of: number): number[] {
-    return Array.from(history.process.keys()).filter((each) => each === version || readsVersion(each, version, of));
+    readsByVersion ??= Map.groupBy(
+      [...op.keys()].filter((row) => readKind[row] === EXTERNAL_READ),
+      versionOf,
+    );
+    const readers = (readsByVersion.get(version) ?? []).filter((row) => key[row] === of).map((row) => op[row]!);
+    return [...new Set(version < 0 ? readers : [version, ...readers])].sort((a, b) => a - b);
   }
 
   /** True if the transaction read this version of the key. */

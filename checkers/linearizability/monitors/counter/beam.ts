@@ -1,3 +1,4 @@
+import { unknownCountOf } from '../../part.ts';
 import type { Decision, Procedure, Subproblem } from '../../procedure.ts';
 import { type Intervals, intervalsOf } from '../intervals.ts';
 import { SubsetSums } from './subset-sums.ts';
@@ -52,8 +53,7 @@ interface Problem extends Intervals {
 /** Undefined unless there are many indeterminate adds, and all sums are exact integers. */
 function problemOf(subproblem: Subproblem, checkpoint: () => void): Problem | undefined {
   const { part } = subproblem;
-  const unknownCount = 2 * part.ops.length - part.events.length;
-  const columns = unknownCount < minUnknownAdds ? undefined : amountsOf(subproblem, checkpoint);
+  const columns = unknownCountOf(part) < minUnknownAdds ? undefined : amountsOf(subproblem, checkpoint);
   if (columns === undefined) return undefined;
   const { totals, delta } = columns;
   const initial = subproblem.initial as number;

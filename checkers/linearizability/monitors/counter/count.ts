@@ -21,7 +21,7 @@ export interface Stop {
  * invoked and returns no later, so the two can be swapped. Hence it cannot take any step that we cannot, and we pass an
  * observed total no sooner than it does.
  *
- * This assumes that indeterminate adds also add one unit. If they do not (`mixed`), reaching the end still yields a
+ * This assumes that all those adds have one amount. If they do not (`mixed`), reaching the end still yields a
  * valid order, but a stop proves nothing.
  */
 export class CounterSweep {

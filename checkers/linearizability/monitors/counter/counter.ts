@@ -21,7 +21,7 @@ export const counterMonitor: Procedure = {
     const count = new CounterSweep(subproblem.part, tally, intervals);
     const stop = count.run(checkpoint);
     if (stop === undefined) return { kind: 'linearizable', order: () => Int32Array.from(count.order) };
-    const plain = plainEvidence(subproblem, tally, intervals, stop);
+    const plain = plainEvidence(subproblem, tally, intervals);
     if (plain !== undefined || tally.mixed) return plain;
     return prefixEvidence(subproblem, tally, intervals, stop);
   },

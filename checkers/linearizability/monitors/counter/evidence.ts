@@ -2,20 +2,28 @@ import type { Subproblem } from '../../procedure.ts';
 import { contradiction, describeOp, type Illegal } from '../evidence.ts';
 import type { Intervals } from '../intervals.ts';
 import type { Stop } from './count.ts';
-import { IRRELEVANT, PINNED, type Tally, UNIT } from './tally.ts';
+import { IRRELEVANT, OBSERVES, PINNED, type Tally, UNIT } from './tally.ts';
 
 /** A few operations that contradict each other, whatever all others add. */
-export function plainEvidence(
-  subproblem: Subproblem,
-  tally: Tally,
-  intervals: Intervals,
-  stop: Stop,
-): Illegal | undefined {
-  return (
-    decreasingTotal(subproblem, tally) ??
-    overlapping(subproblem, tally) ??
-    (tally.kind[stop.op] === UNIT ? undefined : outOfBounds(subproblem, tally, intervals, stop.op))
-  );
+export function plainEvidence(subproblem: Subproblem, tally: Tally, intervals: Intervals): Illegal | undefined {
+  const ordered = decreasingTotal(subproblem, tally) ?? overlapping(subproblem, tally);
+  if (ordered !== undefined) return ordered;
+  const op = firstOutOfBounds(subproblem, tally);
+  return op === undefined ? undefined : outOfBounds(subproblem, tally, intervals, op);
+}
+
+function firstOutOfBounds({ part }: Subproblem, { kind, before, after, delta }: Tally): number | undefined {
+  let started = 0;
+  let returned = 0;
+  for (const event of part.events) {
+    const op = event >>> 1;
+    const isReturn = (event & 1) === 1;
+    const hasTotal = kind[op] === OBSERVES || kind[op] === PINNED;
+    if (hasTotal && (isReturn ? after[op]! > started : before[op]! < returned)) return op;
+    if (isReturn) returned += delta[op]!;
+    else started += delta[op]!;
+  }
+  return undefined;
 }
 
 /** The operation observed less than was added before it started, or more than all adds started before it returned. */

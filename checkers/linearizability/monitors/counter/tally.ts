@@ -8,7 +8,7 @@ export const IRRELEVANT = 0;
 export const OBSERVES = 1;
 /** Moves the total from `before` to `after`. */
 export const PINNED = 2;
-/** Adds one unit to any total (any amount, if `mixed` and indeterminate). */
+/** Adds one unit to any total (any amount, if `mixed`). */
 export const UNIT = 3;
 
 /** The operations of a part as steps of a total that only grows, from 0. */
@@ -22,13 +22,13 @@ export interface Tally {
   readonly delta: Float64Array;
   /** The amount of every `UNIT` operation, unless `mixed`. */
   readonly unit: number;
-  /** True if some indeterminate add has a different amount from the other adds that returned no total. */
+  /** True if the adds that returned no total have different amounts. */
   readonly mixed: boolean;
 }
 
 /**
- * Returns `undefined` if deltas have different signs, if definite adds that returned no total have different amounts,
- * if numbers have too many digits for exact sums, or if an operation is not a counter operation. O(operations).
+ * Returns `undefined` if deltas have different signs, if numbers have too many digits for exact sums, or if an
+ * operation is not a counter operation. O(operations).
  */
 export function tallyOf(subproblem: Subproblem, checkpoint: () => void): Tally | undefined {
   const amounts = amountsOf(subproblem, checkpoint);
@@ -53,7 +53,6 @@ export function tallyOf(subproblem: Subproblem, checkpoint: () => void): Tally |
       kind[op] = delta[op] === 0 ? OBSERVES : PINNED;
     } else if (delta[op] === unit) kind[op] = unit === 0 ? IRRELEVANT : UNIT;
     else if (delta[op] !== 0) {
-      if (part.definite[op] === 1) return undefined;
       kind[op] = UNIT;
       mixed = true;
     }
@@ -63,9 +62,11 @@ export function tallyOf(subproblem: Subproblem, checkpoint: () => void): Tally |
 
 /** The total that each operation returned (NaN if none), and the amount that it adds. */
 export function amountsOf(
-  { history, part }: Subproblem,
+  { history, part, initial }: Subproblem,
   checkpoint: () => void,
 ): { totals: Float64Array; delta: Float64Array } | undefined {
+  // A key of `kv` that starts absent does not read as 0.
+  if (typeof initial !== 'number') return undefined;
   const add = history.names.find('add');
   const read = history.names.find('read');
   const totals = new Float64Array(part.ops.length).fill(Number.NaN);

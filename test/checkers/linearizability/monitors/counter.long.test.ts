@@ -21,6 +21,7 @@ const kinds = [
   { withTotal: 1, deltas: [1] },
   { withTotal: 0.8, deltas: [1, 1, 1, 1, 2] },
   { withTotal: 1, deltas: [1, 2, 5] },
+  { withTotal: 0, deltas: [1, 2, 3] },
 ];
 
 function anyCounter(seed: number): { object: SequentialObject; initial?: Value } {

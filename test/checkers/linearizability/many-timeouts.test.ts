@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import type { LooseEvent } from '../../../checkers/history/event.ts';
+import type { Value } from '../../../checkers/history/operation.ts';
+import { historyOf } from '../../../checkers/history/pairing.ts';
+import { checkLinearizability } from '../../../checkers/linearizability/linearizability.ts';
+import { models } from '../../../checkers/models/models.ts';
+
+type Step = readonly [f: string, value: Value, response: Partial<LooseEvent>];
+
+/** Each step has its own process, and ends before the next begins. */
+function check(model: string, steps: readonly Step[], initial?: Value) {
+  const events = steps.flatMap(([f, value, response], process): LooseEvent[] => [
+    { process, f, value, type: 'invoke', time: 2e6 * process },
+    { process, f, value, type: 'ok', time: 2e6 * process + 1e6, ...response },
+  ]);
+  const options = { explain: 0, ...(initial !== undefined && { initial }) };
+  return checkLinearizability(models.get(model)!, historyOf(events), options);
+}
+
+const timeout = { type: 'info' } as const;
+
+test.for(['owner-mutex', 'fenced-mutex'])('%s passes with hundreds of timeouts without the search', (model) => {
+  const steps = Array.from({ length: 300 }, (_, token): Step[] => [
+    ['acquire', { owner: `a${token}` }, { result: token }],
+    ['acquire', { owner: `b${token}` }, timeout],
+    ['acquire', { owner: `c${token}` }, { result: false }],
+    ['release', { owner: `a${token}`, token }, { result: true }],
+  ]).flat();
+  const { verdict, perKey } = check(model, steps);
+  expect([verdict.kind, perKey[0]!.procedure]).toEqual(['pass', 'likely-order']);
+});
+
+test('a key with only adds and reads is a counter, if it starts as a number', () => {
+  const steps: Step[] = [
+    ['read', null, { value: 0 }],
+    ['add', 2, timeout],
+    ['add', 3, { result: 5 }],
+  ];
+  expect(check('kv', steps, 0)).toMatchObject({ verdict: { kind: 'pass' }, perKey: [{ procedure: 'counter' }] });
+  expect(check('kv', steps).verdict.kind).toBe('violation');
+});
