@@ -126,8 +126,10 @@ const withTimeout = (checker: Checker): Checker => ({
  */
 function keysAreUnambiguous({ keys, values, names, f, input, output, length }: History): boolean {
   const transaction = names.find('txn');
+  const cas = names.find('cas');
   const isPlain = (id: number): boolean => id !== ABSENT && values.get(id) !== null && values.part(id, 0) === ABSENT;
   for (let op = 0; op < length && keys.size === 0; op++) {
+    if (f[op] === cas) continue;
     if (f[op] === transaction || isPlain(input[op]!) || isPlain(output[op]!)) return true;
   }
   return keys.size > 0;

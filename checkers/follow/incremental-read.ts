@@ -16,7 +16,10 @@ import type { PrefixDetector } from './prefix-detector.ts';
 
 const newline = 10;
 
-export type FileReadOptions = Pick<ReadOptions, 'keyed' | 'plainNames' | 'operations' | 'rename' | 'ignore' | 'reuse'>;
+export type FileReadOptions = Pick<
+  ReadOptions,
+  'keyed' | 'plainNames' | 'operations' | 'rename' | 'ignore' | 'errors' | 'reuse'
+>;
 
 export interface IncrementalReadOptions {
   readonly keys: KeyTracker;

@@ -21,6 +21,8 @@ export interface OptionalColumns {
   readonly phases: OptionalColumn;
   readonly errors: OptionalColumn;
   readonly indexes: OptionalColumn;
+  /** Lists of names, as ids in `values`. */
+  readonly falseFields: OptionalColumn;
 }
 
 const outcomes: readonly Outcome[] = ['ok', 'failed', 'unknown'];
@@ -75,9 +77,9 @@ export class Columns implements History {
     this.rare = rare;
   }
 
-  /** The same history, with its timestamps marked as unreliable. */
-  untimed(): Columns {
-    return new Columns({ ...this, timed: false }, this.rare);
+  /** A history that shares everything else with this one. */
+  with(changes: Partial<HistoryData>): Columns {
+    return new Columns({ ...this, ...changes }, this.rare);
   }
 
   processName(op: number): ProcessId | string {
@@ -104,6 +106,12 @@ export class Columns implements History {
   error(op: number): Value | undefined {
     const id = this.rare.errors.get(op);
     return id === ABSENT ? undefined : this.values.get(id);
+  }
+
+  /** See `HistoryEvent`. */
+  falseFields(op: number): readonly string[] | undefined {
+    const id = this.rare.falseFields.get(op);
+    return id === ABSENT ? undefined : (this.values.get(id) as readonly string[]);
   }
 
   index(op: number): number {

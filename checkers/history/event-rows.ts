@@ -4,7 +4,7 @@ import { Names } from './tables/names.ts';
 import { ValueTable } from './tables/values.ts';
 
 const types: readonly EventType[] = ['invoke', 'ok', 'fail', 'info'];
-const fields = ['key', 'value', 'result', 'error'] as const;
+const fields = ['key', 'value', 'result', 'error', 'falseFields'] as const;
 
 /** Cells per row: type, line, index, f, process, node, phase, and the fields above. */
 const WIDTH = 7 + fields.length;
@@ -65,10 +65,8 @@ export class EventRows {
     if (!Number.isNaN(time)) event.time = time;
     if (node !== ABSENT) event.node = this.texts.get(node!);
     if (phase !== ABSENT) event.phase = this.texts.get(phase!);
-    for (const [at, field] of fields.entries()) {
-      const value: Value | undefined = values[at] === ABSENT ? undefined : this.values.get(values[at]!);
-      if (value !== undefined) event[field] = value;
-    }
+    for (const [at, field] of fields.entries())
+      if (values[at] !== ABSENT) (event as Record<string, Value>)[field] = this.values.get(values[at]!);
     return event;
   }
 

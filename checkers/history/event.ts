@@ -19,6 +19,8 @@ export type LooseEvent = Omit<HistoryEvent, 'index' | 'time'> & {
 export const MAX_EVENT_NUMBER = 0x7ffffffe;
 export const MAX_DEPTH = 500;
 
+export const fieldNames = 'index time process type f key value result node error phase final'.split(' ');
+
 /** Placeholder for a missing process. Valid only if the whole file has a single client. */
 export const NO_PROCESS = '';
 
@@ -41,24 +43,31 @@ export function asEvent(record: unknown, onUnknownField: (field: string) => void
       `${requiredFieldsHint}${'Type' in fields ? ', in lower case' : ''}`,
     );
   let normalized: Record<string, unknown> | undefined;
+  let falseFields: string[] | undefined;
   for (const field in fields) {
     const content = fields[field];
     if (isKafkaField(field, fields.f)) {
       normalized = withKafkaField(normalized ?? fields, field);
       continue;
     }
-    const read = readField(field, content, fields.process === 'nemesis' ? ignoreField : onUnknownField);
-    if (read === content) continue;
+    const read = readField(field, content);
+    // Faults have fields of their own, such as Jepsen's `clock-offsets`, and no verdict depends on them.
+    if (read === unknownField && fields.process !== 'nemesis') {
+      onUnknownField(field);
+      if (content === false) falseFields = [...(falseFields ?? []), field];
+    }
+    if (read === content || read === unknownField) continue;
     if (read instanceof RecordError) return read;
     normalized ??= { ...fields };
     normalized[field] = read;
   }
+  if (falseFields !== undefined && /^(?:ok|fail)$/.test(String((normalized ?? fields).type)))
+    normalized = { ...(normalized ?? fields), falseFields };
   const isFinal = fields['final?'] === true || fields.final === true;
   return complete(isFinal ? { ...(normalized ?? fields), phase: 'final' } : (normalized ?? fields));
 }
 
-/** Faults have fields of their own, such as Jepsen's `clock-offsets`, and no verdict depends on them. */
-const ignoreField = (): void => undefined;
+const unknownField = Symbol('unknown field');
 
 const requiredFieldsHint = 'every event has process, type and f';
 
@@ -79,10 +88,10 @@ function complete(fields: Record<string, unknown>): LooseEvent | RecordError {
 }
 
 /**
- * Returns the normalized value of a field (the same value if it is already normal), `undefined` if it is empty, or an
- * error.
+ * Returns the normalized value of a field (the same value if it is already normal), `undefined` if it is empty,
+ * `unknownField`, or an error.
  */
-function readField(field: string, content: unknown, onUnknownField: (field: string) => void): unknown {
+function readField(field: string, content: unknown): unknown {
   switch (field) {
     case 'process':
       return isCount(content) ? content : processOf(content);
@@ -108,14 +117,12 @@ function readField(field: string, content: unknown, onUnknownField: (field: stri
       return contentOf(field, content as Value);
     case 'final?':
     case 'final':
-      if (typeof content !== 'boolean' && content !== null) onUnknownField(field);
-      return content;
+      return typeof content === 'boolean' || content === null ? content : unknownField;
     // Jepsen adds this to the `error` of a client that threw.
     case 'exception':
       return content;
     default:
-      onUnknownField(field);
-      return content;
+      return unknownField;
   }
 }
 

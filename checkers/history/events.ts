@@ -1,3 +1,4 @@
+import { Columns } from './columns.ts';
 import type { History, Operation } from './history.ts';
 import type { HistoryEvent } from './operation.ts';
 import { NEVER } from './outcome-codes.ts';
@@ -21,7 +22,7 @@ export function* events(history: History): Generator<HistoryEvent, void, undefin
   let nextNamed = 0;
   for (let at = 0; at < moments.length; at++) {
     const moment = moments[at]!;
-    if (moment < 0) yield completion(history.operation(~moment), at);
+    if (moment < 0) yield completion(history, ~moment, at);
     else if (moment !== NO_OPERATION) yield invocation(history, moment, abandoned.has(moment));
     else if (givenUp.at[nextGivenUp] === at) {
       yield abandonment(history.operation(givenUp.op[nextGivenUp]!), at, givenUp.ns[nextGivenUp]!);
@@ -41,10 +42,13 @@ function invocation(history: History, op: number, isGivenUp: boolean): HistoryEv
   return { index, time: invokedNs, type: 'invoke', ...common(operation), ...present({ value: input, error }) };
 }
 
-function completion(operation: Operation, at: number): HistoryEvent {
+function completion(history: History, op: number, at: number): HistoryEvent {
+  const operation = history.operation(op);
   const { outcome, output, result, error, completedNs } = operation;
   const type = outcome === 'ok' ? 'ok' : 'fail';
-  return { index: at, time: completedNs, type, ...common(operation), ...present({ value: output, result, error }) };
+  const falseFields = history instanceof Columns ? history.falseFields(op) : undefined;
+  const response = present({ value: output, result, error, falseFields });
+  return { index: at, time: completedNs, type, ...common(operation), ...response };
 }
 
 const abandonment = (operation: Operation, at: number, ns: number): HistoryEvent => ({

@@ -1,16 +1,16 @@
 import { ABSENT } from './absent.ts';
+import { isQuery } from './formats/operation-names.ts';
 import type { History } from './history.ts';
 import type { Problem } from './problem.ts';
 import { OptionalColumn } from './tables/optional-column.ts';
-import type { ValueTable } from './tables/values.ts';
+import { isList, type ValueTable } from './tables/values.ts';
 
 /**
  * Jepsen and Maelstrom put an operation's key into its value: `[k v]`, `[k nil]` for the invocation of a read, and `[k
- * [old new]]`. Moves such keys into the key column, in place, and returns a warning, if any.
+ * [old new]]` or `[k old new]`. Moves such keys into the key column, in place, and returns a warning, if any.
  *
- * If `keyed` is undefined, the values count as keyed when no event has a key, every value is a pair, and some operation
- * that takes no argument was invoked with `[k nil]`. The scan stops at the first value that is not a pair, so other
- * histories pay almost nothing.
+ * If `keyed` is undefined, the values count as keyed when no event has a key, and a read was invoked with `[k nil]`.
+ * Another operation without an argument counts as well, if most values are pairs.
  */
 export function keysOutOfValues(history: History, keyed: boolean | undefined): Problem | undefined {
   if (keyed === false) return undefined;
@@ -28,7 +28,7 @@ export function keysOutOfValues(history: History, keyed: boolean | undefined): P
   return others === 0 ? undefined : notAllKeyed(others, history.length, history.index(firstOther));
 }
 
-const ambiguousPairsWarning: Problem = {
+export const ambiguousPairsWarning: Problem = {
   line: 1,
   what: 'every value is a pair, and is read as a plain value; if the pairs are [key, value], add --keyed',
   right: 'if they are not, add --no-keyed',
@@ -45,34 +45,35 @@ const notAllKeyed = (others: number, all: number, index: number): Problem => ({
 /** Operations that take an argument, so even `[1 nil]` may be a plain value for them. */
 const operationsWithArgument: ReadonlySet<string> = new Set(['write', 'put', 'add', 'enqueue', 'append', 'cas']);
 
-/**
- * Classifies the values: they contain keys (`keyed`), all but a few do (`mostly`), they do not (`plain`), or they are
- * ambiguous pairs (`either`).
- */
-function evidenceOf(history: History): 'keyed' | 'mostly' | 'plain' | 'either' {
+/** Whether the values contain keys (`keyed`), do not (`plain`), or are ambiguous pairs (`either`). */
+function evidenceOf(history: History): 'keyed' | 'plain' | 'either' {
   const { values, input, output } = history;
-  if (history.length === 0 || history.keys.size > 0) return 'plain';
+  if (history.keys.size > 0 || values.parts.size === 0) return 'plain';
   const transaction = history.names.find('txn');
   const nullId = values.find(null);
   const nullElementId = values.parts.find(null);
-  let hasKeyedRead = false;
+  let pairs = 0;
+  let others = 0;
+  let hasKeyedCall = false;
   let mayBeKeyed = false;
   for (let op = 0; op < history.length; op++) {
     const inputId = input[op]!;
     const outputId = output[op]!;
     const hasNoInput = inputId === ABSENT || inputId === nullId;
     if (hasNoInput && outputId === ABSENT) continue;
-    const value = hasNoInput ? outputId : inputId;
-    const key = values.part(value, 0);
-    if (history.f[op] === transaction || key === ABSENT) return hasKeyedRead ? 'mostly' : 'plain';
-    if (hasNoInput) continue;
+    const key = history.f[op] === transaction ? ABSENT : values.part(hasNoInput ? outputId : inputId, 0);
+    if (key === ABSENT) others++;
+    else pairs++;
+    if (key === ABSENT || hasNoInput) continue;
     const f = history.names.get(history.f[op]!);
     // The argument of a cas is a pair anyway, and a pair whose first element is a list is not a key with its value.
     mayBeKeyed ||= f !== 'cas' && values.parts.list(key) === ABSENT;
-    hasKeyedRead ||= values.part(inputId, 1) === nullElementId && !operationsWithArgument.has(f);
+    if (values.part(inputId, 1) !== nullElementId || operationsWithArgument.has(f)) continue;
+    if (isQuery(f)) return 'keyed';
+    hasKeyedCall = true;
   }
-  if (hasKeyedRead) return 'keyed';
-  return mayBeKeyed ? 'either' : 'plain';
+  if (hasKeyedCall && pairs >= others) return 'keyed';
+  return mayBeKeyed && others === 0 ? 'either' : 'plain';
 }
 
 /** Splits the `[key, value]` pairs of a history. */
@@ -97,10 +98,24 @@ class PairSplitter {
     const inputKey = this.part(inputId, 0);
     const outputKey = this.part(outputId, 0);
     const named = inputKey === ABSENT ? outputKey : inputKey;
-    if (named === ABSENT) return outputId === ABSENT && (inputId === ABSENT || inputId === this.nullId);
+    if (named === ABSENT)
+      return (outputId === ABSENT && (inputId === ABSENT || inputId === this.nullId)) || this.splitFlatCas(op);
     key[op] = this.idIn(this.history.keys, this.keys, named);
     if (inputKey !== ABSENT) input[op] = this.idIn(values, this.values, this.part(inputId, 1));
     if (outputKey === named) output[op] = this.idIn(values, this.values, this.part(outputId, 1));
+    return true;
+  }
+
+  /** `[k old new]` */
+  private splitFlatCas(op: number): boolean {
+    const { f, names, key, keys, input, output, values } = this.history;
+    const argument = names.get(f[op]!) === 'cas' && input[op] !== ABSENT ? values.get(input[op]!) : null;
+    if (!isList(argument) || argument.length !== 3) return false;
+    const [name = null, ...swap] = argument;
+    const isEchoed = output[op] === input[op];
+    key[op] = keys.intern(name);
+    input[op] = values.intern(swap);
+    if (isEchoed) output[op] = input[op];
     return true;
   }
 

@@ -63,6 +63,8 @@ export interface HistoryEvent {
   readonly error?: Value;
   /** The phase of the run, such as `final`. */
   readonly phase?: string;
+  /** @internal On an `ok` or `fail` event of a file: the names of the fields that are not read and are false. */
+  readonly falseFields?: readonly string[];
 }
 
 /** The outcome of an operation as observed by the client. */

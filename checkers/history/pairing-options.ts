@@ -1,3 +1,5 @@
+import type { ErrorMeaning } from './unclear-errors.ts';
+
 export interface PairingOptions {
   /**
    * What to do if a process continues after an unknown outcome. `accept` is sound for linearizability, but not for
@@ -11,6 +13,11 @@ export interface PairingOptions {
   readonly rename?: Readonly<Record<string, string>>;
   /** Operations to leave out, by their names in the file. A name that does not occur produces a warning. */
   readonly ignore?: readonly string[];
+  /**
+   * What it means if an unread field with this name is false, as in `{ swapped: 'fail' }`. In a file of Porcupine's,
+   * also the meaning of the errors that contain each text, as in `{ ErrNoKey: 'absent' }`.
+   */
+  readonly errors?: Readonly<Record<string, ErrorMeaning>>;
   /** Number of operations to preallocate. An overestimate costs no memory; an underestimate costs some time. */
   readonly operationsExpected?: number;
   /** Called periodically. It may throw to abort reading. */

@@ -1,7 +1,8 @@
-import { type LooseEvent, NO_PROCESS } from './event.ts';
+import { fieldNames, type LooseEvent, NO_PROCESS } from './event.ts';
 import type { PairingMismatch } from './event-matcher.ts';
 import type { BareEvent, EventRows } from './event-rows.ts';
 import { TimeOrigin } from './event-time.ts';
+import { FalseFieldMapping } from './false-fields.ts';
 import type { EventScan } from './formats/event-scan.ts';
 import type { History } from './history.ts';
 import type { PairingOptions } from './pairing-options.ts';
@@ -25,6 +26,7 @@ export type { Paired } from './sequential-pairing.ts';
  * then marked as untimed), and indexes that are not consecutive (messages then use the file's indexes).
  */
 export class Pairing {
+  readonly falseFields: FalseFieldMapping;
   private readonly options: PairingOptions;
   private readonly sequential: SequentialPairing;
   private readonly renaming: Renaming;
@@ -42,19 +44,19 @@ export class Pairing {
     this.options = options;
     this.sequential = new SequentialPairing(options, false);
     this.renaming = new Renaming(options);
+    this.falseFields = new FalseFieldMapping(options.errors);
   }
 
   /** Consumes the next event of the file. */
   take(loose: LooseEvent, line: number): void {
     const renamed = this.renaming.apply(loose);
     if (renamed === undefined) return;
-    const event = this.bare(renamed);
-    if (event.process === NO_PROCESS)
-      this.missingProcess ??= { line, what: 'the event has no process', right: 'other events have one' };
+    const event = this.bare(this.falseFields.apply(renamed));
+    if (event.process === NO_PROCESS) this.missingProcess ??= withoutProcess(loose, line);
     const mismatch = this.rows === undefined ? this.sequential.take(event, line) : undefined;
     if (mismatch !== undefined) {
       if (this.isFatal(event, mismatch)) {
-        this.refuse({ line, what: mismatch.what, right: mismatch.right });
+        this.refuse(this.missingProcess ?? { line, what: mismatch.what, right: mismatch.right });
         return;
       }
       this.rows = this.sequential.rows();
@@ -95,7 +97,7 @@ export class Pairing {
     const { problems, skipped } = this;
     if (problems.count > 0) return { kind: 'malformed', problems: problems.first, count: problems.count };
     const paired = this.rows === undefined ? this.sequential.finish() : reorderAndPair(this.rows, this.options);
-    if (this.missingProcess !== undefined && paired.kind === 'history' && hasSeveralClients(paired.history)) {
+    if (this.missingProcess !== undefined && (paired.kind === 'malformed' || hasSeveralClients(paired.history))) {
       return { kind: 'malformed', problems: [this.missingProcess], count: 1 };
     }
     if (paired.kind === 'malformed') return paired;
@@ -122,6 +124,14 @@ export class Pairing {
     const isSortable = event.index !== undefined || event.time !== undefined;
     return !isSortable && this.sequential.operations > 0;
   }
+}
+
+function withoutProcess(event: LooseEvent, line: number): Problem {
+  const unread = Object.keys(event).filter((field) => !fieldNames.includes(field));
+  const right = 'only the events of a single client can do without one';
+  const names = unread.map((field) => JSON.stringify(field)).join(' or ');
+  const advice = unread.length === 0 ? '' : `; if ${names} is the client, name that field "process"`;
+  return { line, what: 'the event has no process', right: `${right}${advice}` };
 }
 
 const hasSeveralClients = ({ process }: History): boolean => process.some((other) => other !== process[0]);

@@ -1,6 +1,5 @@
 import type { Format } from './formats/detect-format.ts';
 import type { PairingOptions } from './pairing.ts';
-import type { ErrorMeaning } from './unclear-errors.ts';
 
 /** How to read a history. */
 export interface ReadOptions extends PairingOptions {
@@ -29,6 +28,4 @@ export interface ReadOptions extends PairingOptions {
   readonly keyed?: boolean;
   /** In a file of Porcupine's, keep each `Input` and `Output` whole, for a model with `rawPayloads`. */
   readonly rawPayloads?: boolean;
-  /** In a file of Porcupine's, the meaning of the errors that contain each text, as in `{ ErrNoKey: 'absent' }`. */
-  readonly errors?: Readonly<Record<string, ErrorMeaning>>;
 }

@@ -167,7 +167,7 @@ export class SequentialPairing {
       return history;
     }
     this.warnings.add(timeRegression);
-    return history.untimed();
+    return history.with({ timed: false });
   }
 
   /** Fills in a missing index or time. */

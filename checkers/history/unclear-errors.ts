@@ -24,7 +24,7 @@ export const unusedMappings = (errors: object | undefined, used: ReadonlySet<str
     .map((text) => ({
       line: 1,
       what: `no error with ${JSON.stringify(text)} was mapped`,
-      right: "errors are mapped only in Porcupine's files, by a part of their text",
+      right: "expected the name of an unread field that is false or, in Porcupine's files, a part of an error's text",
     }));
 
 export interface UnclearErrors {

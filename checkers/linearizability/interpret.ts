@@ -71,7 +71,7 @@ function partitioned({ [partOf]: nameOf }: AnyModel, history: History): History 
 }
 
 const withColumns = (history: History, own: Partial<History>): History =>
-  history instanceof Columns ? new Columns({ ...history, ...own }, history.rare) : { ...history, ...own };
+  history instanceof Columns ? history.with(own) : { ...history, ...own };
 
 function expectedResult(role: ResultRole): string {
   if (role === 'none') return 'the response to a query belongs in value, and a failed query has the type fail';

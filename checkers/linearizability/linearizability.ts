@@ -8,17 +8,18 @@ import { show } from '../models/value.ts';
 import { pass, undecided, type Verdict, violation } from '../verdict.ts';
 import { AnomalyCollector } from './affected/affected.ts';
 import { Attempt, type CheckContext } from './attempt.ts';
-import { errorsAsResponses, type SecondReading } from './errors-as-responses.ts';
 import type { Explanation } from './explain/explanation.ts';
 import { headline, othersViolated, provenFirst } from './explain/headline.ts';
 import { Explainer } from './explainer.ts';
 import { interpret, refusalOfOptions } from './interpret.ts';
-import { leasesFromGrant } from './lease-start.ts';
 import { LimitReached, Limits } from './limits.ts';
 import { nilReadNote, nilReadsIn, restsOnNilReads } from './nil-reads.ts';
 import type { LinearizabilityOptions } from './options.ts';
 import { split } from './part.ts';
 import { proceduresFor } from './procedures.ts';
+import { leasesFromGrant } from './readings/lease-start.ts';
+import { otherReadingOf } from './readings/readings.ts';
+import type { SecondReading } from './readings/second-reading.ts';
 import { ClassTable } from './search/class-table.ts';
 import { refusalOfFailed } from './search/recorded.ts';
 import { atOnce, decideAll, type InSteps } from './turns.ts';
@@ -116,14 +117,14 @@ export function checkLinearizability(
   return confirmed(result, second, again);
 }
 
-/** What else a pass must hold for. The check of that reading may have a second reading in turn. */
+/** What else the verdict must hold for. The check of that reading may have a second reading in turn. */
 export const secondReadingOf = (
   history: History,
   { verdict }: LinearizabilityResult,
-  model: Pick<AnyModel, 'initial'>,
+  model: Pick<AnyModel, 'initial' | 'cell'>,
   { initial }: LinearizabilityOptions,
 ): SecondReading | undefined =>
-  errorsAsResponses(history, verdict, model, initial) ?? leasesFromGrant(history, verdict, model);
+  otherReadingOf(history, verdict, { model, initial }) ?? leasesFromGrant(history, verdict, model);
 
 export const forSecondReading = <Options extends LinearizabilityOptions>(
   options: Options,
@@ -143,12 +144,13 @@ export function confirmed<Result extends LinearizabilityResult>(
 ): Result {
   const doubt = second.doubtOf(verdict);
   if (doubt === undefined) return result;
+  if (doubt === verdict) return { ...result, verdict, perKey };
   const passed = new Set(perKey.filter(({ kind }) => kind === 'pass').map(({ key }) => JSON.stringify(key)));
   return {
     ...result,
     verdict: doubt,
     perKey: result.perKey.map((one) =>
-      passed.has(JSON.stringify(one.key)) ? one : asUndecided(one, second.doubtOfKey),
+      one.kind === 'pass' && passed.has(JSON.stringify(one.key)) ? one : asUndecided(one, second.doubtOfKey),
     ),
   };
 }

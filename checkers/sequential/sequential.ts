@@ -1,11 +1,11 @@
 import type { History } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
-import { errorsAsResponses } from '../linearizability/errors-as-responses.ts';
 import { describe } from '../linearizability/explain/describe.ts';
 import { interpret, refusalOfOptions } from '../linearizability/interpret.ts';
 import { type LimitOptions, Limits } from '../linearizability/limits.ts';
 import { type NilReads, nilReadsIn } from '../linearizability/nil-reads.ts';
 import { type FailedCas, keyOfPart, type Part, split } from '../linearizability/part.ts';
+import { otherReadingOf } from '../linearizability/readings/readings.ts';
 import { ClassTable } from '../linearizability/search/class-table.ts';
 import { refusalOfFailed } from '../linearizability/search/recorded.ts';
 import { Transitions } from '../linearizability/search/transitions.ts';
@@ -101,7 +101,7 @@ export function checkSequential(
 ): SequentialResult {
   const startedMs = options.now?.() ?? 0;
   const result = findOrder(model, history, options);
-  const second = errorsAsResponses(history, result.verdict, model, options.initial);
+  const second = otherReadingOf(history, result.verdict, { model, initial: options.initial });
   if (second === undefined) return result;
   const { timeLimitMs, now } = options;
   const left = timeLimitMs !== undefined && now && { timeLimitMs: Math.max(0, startedMs + timeLimitMs - now()) };

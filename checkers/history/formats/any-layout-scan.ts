@@ -18,6 +18,7 @@ const REQUIRED = (1 << PROCESS) | (1 << TYPE) | (1 << F);
 
 const NEWLINE = 10;
 const RETURN = 13;
+const LETTER_F = 102;
 
 /** Nanoseconds since 1970 have ten digits of seconds, and nine more. */
 const SECOND_DIGITS = 10;
@@ -115,7 +116,8 @@ export class AnyLayoutScan {
       case TIME:
         return this.time(at);
       case SKIPPED:
-        return skipValue(bytes, at);
+        // The full parser notes the fields that are false.
+        return bytes[at] === LETTER_F ? ABSENT : skipValue(bytes, at);
       default:
         return this.label(code, at);
     }

@@ -27,6 +27,8 @@ export const columns = Object.keys(columnNames) as readonly Column[];
 
 const meanings = synonyms(columnNames);
 
+export const columnNamed = (normalized: string): Column | undefined => meanings.get(normalized);
+
 /** The power of ten that turns each unit into nanoseconds. */
 const units = new Map([
   ...['ns', 'nanos', 'nanoseconds'].map((unit) => [unit, 0] as const),

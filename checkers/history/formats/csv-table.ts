@@ -46,6 +46,7 @@ export class CsvTable {
   private readonly sink: EventSink;
   private readonly headings: readonly Heading[];
   private readonly positions = new Map<Column, number>();
+  private readonly unread: readonly { readonly name: string; readonly at: number }[];
   private readonly cells: CellParser;
   private readonly intervals: Interval[] = [];
   private readonly nulls: NullSpellings;
@@ -64,7 +65,8 @@ export class CsvTable {
     this.cells = new CellParser(sink, separator);
     for (const [at, { column }] of headings.entries()) if (column !== undefined) this.positions.set(column, at);
     this.nulls = new NullSpellings(sink);
-    const names = headings.filter(({ name, column }) => column === undefined && name !== '').map(({ name }) => name);
+    this.unread = headings.flatMap(({ name, column }, at) => (column === undefined && name !== '' ? { name, at } : []));
+    const names = this.unread.map(({ name }) => name);
     const unread = names.map(previewJson);
     if (unread.length === 0) return;
     const what =
@@ -150,6 +152,7 @@ export class CsvTable {
       ...call,
       ...content,
       ...this.error(),
+      ...this.falseFields(type),
       time: this.time('time') ?? null,
       index: this.text('index') === '' ? null : this.name('index'),
     });
@@ -189,10 +192,18 @@ export class CsvTable {
         'an operation that returned has an end time',
       );
     const response = type === 'ok' ? this.response(f, inResult === undefined) : {};
-    const completion = { type, ...response, ...error };
+    const completion = { type, ...response, ...error, ...this.falseFields(type) };
     checked({ ...call, type: 'invoke' });
     checked({ f, ...completion });
     return { client: clientOf(this.identifier('process')), from, to, line: this.line, call, completion };
+  }
+
+  private falseFields(type: EventType): Pick<HistoryEvent, 'falseFields'> {
+    if (type !== 'ok' && type !== 'fail') return {};
+    const falseFields = this.unread
+      .filter(({ at }) => /^\s*false\s*$/i.test(this.row[at] ?? ''))
+      .map(({ name }) => name);
+    return falseFields.length === 0 ? {} : { falseFields };
   }
 
   /** In a table without an outcome column, `result` often holds the outcome. */

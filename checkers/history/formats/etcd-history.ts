@@ -1,3 +1,4 @@
+import { initialWrites } from './etcd-initial.ts';
 import { isGarbled, WrittenKeys } from './etcd-keys.ts';
 import { type Exchange, type Range, type Result, type Step, stepsOf, textOf, unknownOption } from './etcd-requests.ts';
 import { hasRevision, revisionIntervals } from './etcd-revisions.ts';
@@ -26,10 +27,10 @@ export function emitEtcdHistory(unsorted: readonly Exchange[], sink: EventSink):
     const processOf = (at: number) => (at === 0 ? client : `${client}/${at + 1}`);
     return translation.accesses(exchange).map((access, at) => ({ client: processOf(at), from, to, line, ...access }));
   });
-  const keys = new Set(intervals.map(({ call }) => call.key));
+  const keys = new Set(intervals.map(({ call }) => String(call.key)));
   let revisionKey = '(revision)';
   while (keys.has(revisionKey)) revisionKey = `(${revisionKey})`;
-  emitIntervals(intervals.concat(revisionIntervals(exchanges, revisionKey)), sink);
+  emitIntervals(initialWrites(exchanges, keys).concat(intervals, revisionIntervals(exchanges, revisionKey)), sink);
   translation.warnOfUnchecked();
 }
 

@@ -46,7 +46,9 @@ export interface Response {
 }
 
 export interface Result {
-  readonly KVs?: readonly { readonly Key?: string; readonly Value?: ValueOrHash }[] | null;
+  readonly KVs?:
+    | readonly { readonly Key?: string; readonly Value?: ValueOrHash; readonly ModRevision?: number }[]
+    | null;
   readonly Count?: number;
   readonly Deleted?: number;
 }

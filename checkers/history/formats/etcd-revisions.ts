@@ -4,12 +4,12 @@ import type { Interval, Time } from './interval-events.ts';
 /** Responses to `compact` and `defragment` carry a revision that is not linearizable. */
 const linearizable = new Set(['range', 'txn', 'leaseGrant', 'leaseRevoke']);
 
-const revisionOf = ({ request, response }: Exchange): number =>
+export const revisionOf = ({ request, response }: Exchange): number =>
   linearizable.has(request.Type ?? '') && typeof response?.Revision === 'number' ? response.Revision : 0;
 
 export const hasRevision = (exchange: Exchange): boolean => revisionOf(exchange) > 0;
 
-const changesStore = (exchange: Exchange): boolean =>
+export const changesStore = (exchange: Exchange): boolean =>
   stepsOf(exchange).some(
     ({ step, result }) =>
       step.Type === 'put-operation' || (step.Type === 'delete-operation' && (result?.Deleted ?? 0) > 0),

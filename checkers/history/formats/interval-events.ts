@@ -17,7 +17,10 @@ export interface Interval {
   readonly completion: Completion;
 }
 
-export type Completion = { readonly type: 'ok' | 'fail' | 'info' } & Pick<HistoryEvent, 'value' | 'result' | 'error'>;
+export type Completion = { readonly type: 'ok' | 'fail' | 'info' } & Pick<
+  HistoryEvent,
+  'value' | 'result' | 'error' | 'falseFields'
+>;
 
 /** Orders the events of one instant: invocations first, so that operations that touch are concurrent. */
 const rank = { invocation: 0, ownCompletion: 1, ownInvocation: 2, completion: 3 } as const;

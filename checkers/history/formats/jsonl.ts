@@ -1,4 +1,4 @@
-import { asEvent, type LooseEvent, NotAnOperation, RecordError } from '../event.ts';
+import { asEvent, fieldNames, type LooseEvent, NotAnOperation, RecordError } from '../event.ts';
 import { isKafkaField } from '../kafka-fields.ts';
 import { misspelledName } from '../misspelling.ts';
 import type { HistoryEvent, Value } from '../operation.ts';
@@ -124,8 +124,6 @@ export class UnknownFields {
     this.sink.warn({ line: this.line, what: `the field ${JSON.stringify(field)} is not read`, right: adviceOn(field) });
   };
 }
-
-const fieldNames = 'index time process type f key value result node error phase final'.split(' ');
 
 function adviceOn(field: string): string {
   if (field === 'final' || field === 'final?') return 'expected true or false';

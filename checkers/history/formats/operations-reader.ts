@@ -1,6 +1,7 @@
 import { timeOf } from '../event-time.ts';
 import type { Value } from '../operation.ts';
 import { previewJson, RecordError } from '../record-error.ts';
+import { type Column, columnNamed } from './csv-header.ts';
 import { emitEtcdHistory } from './etcd-history.ts';
 import { type Exchange, isEtcdRequest, isSuccessResponse, lacksResults, type Response } from './etcd-requests.ts';
 import { clientOf } from './interval-events.ts';
@@ -33,7 +34,7 @@ export class OperationsReader {
   private readonly options: PorcupineOptions;
   private events: PorcupineEvents | undefined;
   /** Also those that have caused a warning. Porcupine uses `Metadata` only for its visualization. */
-  private readonly knownFields = new Set(['clientid', 'client', 'input', 'call', 'output', 'return', 'metadata']);
+  private readonly knownFields = new Set(['clientid', 'input', 'call', 'output', 'return', 'metadata']);
 
   constructor(sink: EventSink, options: PorcupineOptions) {
     this.options = options;
@@ -118,10 +119,28 @@ const neverReturned = 2n ** 63n - 1024n;
 function fieldsOf(text: string): Map<string, Value> | RecordError {
   try {
     const record = parseLoosely(text);
-    return new Map(Object.entries(record ?? {}).map(([name, value]) => [normalizedName(name), value as Value]));
+    const fields = new Map(Object.entries(record ?? {}).map(([name, value]) => [normalizedName(name), value as Value]));
+    return withOwnNames(fields);
   } catch (error) {
     return new RecordError(`not JSON (${(error as Error).message})`, shape);
   }
+}
+
+/** Porcupine's names for the columns of a table, whose synonyms apply here too. */
+const ownNames = new Map<Column | undefined, string>([
+  ['process', 'clientid'],
+  ['start', 'call'],
+  ['end', 'return'],
+]);
+
+function withOwnNames(fields: Map<string, Value>): Map<string, Value> {
+  for (const [name, value] of fields) {
+    const own = ownNames.get(columnNamed(name));
+    if (own === undefined || fields.has(own)) continue;
+    fields.delete(name);
+    fields.set(own, value);
+  }
+  return fields;
 }
 
 function operationOf(fields: ReadonlyMap<string, Value>, line: number): RecordedOperation | RecordError {
@@ -138,5 +157,5 @@ function operationOf(fields: ReadonlyMap<string, Value>, line: number): Recorded
   const to = end === undefined || end >= neverReturned || (end === 0 && from > 0) ? undefined : end;
   if (to !== undefined && to < from)
     return new RecordError(`Return ${to} is before Call ${from}`, 'both must come from one monotonic clock');
-  return { client: clientOf(fields.get('clientid') ?? fields.get('client') ?? null), from, to, line, input, output };
+  return { client: clientOf(fields.get('clientid') ?? null), from, to, line, input, output };
 }

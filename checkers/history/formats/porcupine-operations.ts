@@ -1,8 +1,10 @@
 import { asEvent } from '../event.ts';
 import { misspelledName } from '../misspelling.ts';
+import { omittedValuesWarning } from '../omitted-values.ts';
 import type { Value } from '../operation.ts';
 import { describesError, isNoError, isPlaceholder, saysApplied } from '../placeholders.ts';
 import { previewJson, RecordError } from '../record-error.ts';
+import { isList } from '../tables/values.ts';
 import { type Completion, emitIntervals, type Interval, warnOfOverlaps, warnOfUnits } from './interval-events.ts';
 import type { EventSink } from './jsonl.ts';
 import {
@@ -125,12 +127,36 @@ function isValid({ call, completion, line }: Interval, sink: EventSink): boolean
   return invalid === undefined;
 }
 
+function withFalseFields(completion: Completion, output: Value | undefined): Completion {
+  if (completion.type === 'info' || !isObject(output) || !Object.values(output).includes(false)) return completion;
+  const { rest } = fieldsOf(output, outputFields);
+  const falseFields = Object.keys(rest).filter((name) => rest[name] === false);
+  return falseFields.length === 0 ? completion : { ...completion, falseFields };
+}
+
 const maxWarnedErrors = 5;
 const rawAdvice = 'a custom model with rawPayloads: true can check it';
 
 function nameOf(input: Value): string | undefined {
   const name = isObject(input) ? fieldsOf(input, inputFields).f : typeof input === 'string' ? input : undefined;
   return name === undefined || name === '' || typeof name === 'object' ? undefined : operationName(String(name));
+}
+
+/**
+ * Go's omitempty leaves out 0, "" and nil alike. A read without a Value has therefore found nothing only if other reads
+ * have one, and every update writes something else.
+ */
+function omitsOnlyMissing(operations: readonly RecordedOperation[]): boolean {
+  const isRead = ({ input }: RecordedOperation): boolean => isQuery(nameOf(input) ?? '');
+  const hasValue = ({ output }: RecordedOperation): boolean =>
+    isObject(output) && fieldsOf(output, outputFields).value !== undefined;
+  const writesSomething = ({ input }: RecordedOperation): boolean => {
+    if (nameOf(input) === 'delete') return true;
+    const { value = null, to = value } = fieldsOf(isObject(input) ? input : {}, inputFields);
+    return Boolean(isList(to) ? to.at(-1) : to);
+  };
+  const { reads = [], updates = [] } = Object.groupBy(operations, (one) => (isRead(one) ? 'reads' : 'updates'));
+  return reads.some(hasValue) && !reads.every(hasValue) && updates.every(writesSomething);
 }
 
 class Translation {
@@ -143,6 +169,8 @@ class Translation {
   private readonly isOkOfCas: boolean;
   /** The operations that returned true at least once. For the others, false may be Go's zero value. */
   private readonly returningTrue: ReadonlySet<string | undefined>;
+  /** See `omitsOnlyMissing`. */
+  private readonly omitsOnlyMissing: boolean;
 
   constructor(operations: readonly RecordedOperation[], sink: EventSink, errors: ErrorReading) {
     this.sink = sink;
@@ -152,13 +180,14 @@ class Translation {
     this.isOkOfCas = operations.some(isCas) && operations.filter(isOk).every(isCas);
     const isTrue = ({ output }: RecordedOperation) =>
       (isObject(output) ? fieldsOf(output, outputFields).result : output) === true;
+    this.omitsOnlyMissing = omitsOnlyMissing(operations);
     this.returningTrue = new Set(operations.filter(isTrue).map(({ input }) => nameOf(input)));
   }
 
   intervalOf({ input, output, ...span }: RecordedOperation): Interval {
     const call = this.callOf(input, span.line);
-    const completion = span.to === undefined ? ({ type: 'info' } as const) : this.completionOf(call, output, span.line);
-    return { ...span, call, completion };
+    if (span.to === undefined) return { ...span, call, completion: { type: 'info' } };
+    return { ...span, call, completion: withFalseFields(this.completionOf(call, output, span.line), output) };
   }
 
   private callOf(input: Value, line: number): Interval['call'] {
@@ -220,8 +249,10 @@ class Translation {
     if (value === undefined && applied === undefined && exists !== false) {
       if (isUpdate(f)) this.warnOfUnread('Output', rest, line);
       else if (Object.keys(rest).length > 0) return { type: 'ok', value: rest };
-      // Go's omitempty leaves out 0, "" and nil alike, so a read without a Value has no known value.
-      return isUpdate(f) ? { type: 'ok', ...responseOf(f, input, null) } : { type: 'ok' };
+      if (isUpdate(f)) return { type: 'ok', ...responseOf(f, input, null) };
+      if (!this.omitsOnlyMissing || exists === true || !/^(?:read|get)$/.test(f)) return { type: 'ok' };
+      this.warn(line, omittedValuesWarning.what, omittedValuesWarning.right);
+      return { type: 'ok', value: null };
     }
     this.warnOfUnread('Output', rest, line);
     if (isQuery(f)) {

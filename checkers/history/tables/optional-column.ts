@@ -12,6 +12,10 @@ export class OptionalColumn {
     this.rowsExpected = rowsExpected;
   }
 
+  get isEmpty(): boolean {
+    return this.column.length === 0;
+  }
+
   get(row: number): number {
     return row < this.column.length ? this.column[row]! - 1 : ABSENT;
   }

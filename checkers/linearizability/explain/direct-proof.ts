@@ -59,7 +59,7 @@ function unwrittenProof(history: History, { finder, value, later }: Unwritten): 
     operations: [finder],
     why: `no order explains ${describe(history, finder)}: ${anomaly}; nothing had written ${show(value)} by then`,
     sentences,
-    advice: later === undefined && meansNoValue ? advice : undefined,
+    advice: meansNoValue ? advice : undefined,
   };
 }
 

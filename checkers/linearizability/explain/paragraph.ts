@@ -117,7 +117,13 @@ function story({ subproblem, anchor }: Shrunk): string[] {
     if (i === 0) return `${name} began first.`;
     if (open.length === 0) return `${name} began after ${i === 1 ? 'it' : 'they'} had returned.`;
     const names = listed(open.map((other) => mention(history, part.ops[other]!)));
-    return `${name} began while ${names} ${open.length === 1 ? 'was' : 'were'} still pending.`;
+    const pending = `while ${names} ${open.length === 1 ? 'was' : 'were'} still pending`;
+    // Each return is named at the first invocation that follows it.
+    const previous = invoked[listedOps[i - 1]!]!;
+    const ended = listedOps.filter((other) => previous < returned[other]! && returned[other]! < invoked[op]!);
+    if (ended.length === 0) return `${name} began ${pending}.`;
+    const endedNames = listed(ended.map((other) => mention(history, part.ops[other]!)));
+    return `${name} began after ${endedNames} had returned, ${pending}.`;
   });
   const more = definite.length - listedOps.length;
   return [

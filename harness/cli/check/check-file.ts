@@ -4,8 +4,8 @@ import { Notes } from '../../../checkers/framework/notes.ts';
 import { noteUnansweredFinalReads } from '../../../checkers/framework/unanswered-reads.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { isEvaluation } from '../../../checkers/history/named-events.ts';
-import { errorsAsResponses } from '../../../checkers/linearizability/errors-as-responses.ts';
 import { headline } from '../../../checkers/linearizability/explain/headline.ts';
+import { otherReadingOf } from '../../../checkers/linearizability/readings/readings.ts';
 import { models } from '../../../checkers/models/models.ts';
 import { heapFull, monotonicMs, residentBytes } from '../../../checkers/parallel/runtime.ts';
 import { guardModel } from '../../../checkers/user-model/guarded-model.ts';
@@ -105,8 +105,11 @@ async function checkBothReadings(
 ): Promise<PropertyResult> {
   const result = await checkProperty(property, history, budget, explain);
   if (property.kind === 'linearizable' || property.kind === 'sequential') return result;
-  const second = errorsAsResponses(history, result.verdict);
-  const doubt = second?.doubtOf((await checkProperty(property, second.history, budget, explain)).verdict);
+  const second = otherReadingOf(history, result.verdict);
+  if (second === undefined) return result;
+  const other = await checkProperty(property, second.history, budget, explain);
+  const doubt = second.doubtOf(other.verdict);
+  if (doubt === other.verdict) return other;
   const { checker, procedure } = result;
   return doubt === undefined ? result : { checker, procedure, verdict: doubt, perKey: [] };
 }

@@ -95,7 +95,7 @@ export async function checkFollowing(request: FollowRequest, args: Args): Promis
  */
 async function conclude(request: FollowRequest, seen: Verdict): Promise<number> {
   const finalCheck = await request.check();
-  const isSeen = finalCheck.verdict.kind === 'undecided' && seen.kind === 'violation';
+  const isSeen = finalCheck.verdict.kind === 'undecided' && !finalCheck.verdict.isExcused && seen.kind === 'violation';
   const verdict = isSeen ? violation(seen.why, seen.operations) : finalCheck.verdict;
   finalCheck.print(verdict);
   return exitCodes[verdict.kind];

@@ -33,7 +33,8 @@ export const readingOptions = (argv: Argv): Argv =>
       .option('map-error', {
         type: 'string',
         coerce: (values: string | string[]) => [values].flat(),
-        describe: "the meaning of an error in a file of Porcupine's: TEXT=absent, ok, fail or info; repeatable",
+        describe:
+          "the meaning of an unread field that is false, or of an error in a file of Porcupine's: TEXT=absent, ok, fail or info; repeatable",
       })
       .option('keyed', {
         type: 'boolean',

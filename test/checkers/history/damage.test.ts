@@ -172,7 +172,7 @@ describe("Porcupine's operations", () => {
     [history({ Output: { Error: 'fine' } }), 'pass', 'the Error "fine"'],
     [history({ Output: false }), 'pass', 'no write returns true'],
     [history({ Output: { Status: false } }), 'pass', 'the status false'],
-    [history({ Output: { Sucess: false } }), 'violation', 'if it means success'],
+    [history({ Output: { Sucess: false } }), 'undecided', 'if it means success'],
     [history({ Output: { Ok: 'false' } }), 'error', 'expected true or false'],
     [history({}, { Ouput: 7 }), 'undecided', 'the field "ouput"'],
   ])('%s is reported', (text, verdict, message) => {

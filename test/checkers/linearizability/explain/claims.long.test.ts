@@ -197,8 +197,9 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
         .every(({ invokedAt, returnedAt }) => invokedAt >= at(a!).invokedAt || returnedAt < at(a!).invokedAt),
   ],
   [
-    sentence('OP began while (.+) (?:was|were) still pending'),
-    ({ at }, a, text) =>
+    sentence('OP began (?:after (.+) had returned, )?while (.+) (?:was|were) still pending'),
+    ({ at }, a, returned = '', text) =>
+      [...returned.matchAll(/\(index (\d+)\)/g)].every(([, index]) => at(index!).returnedAt < at(a!).invokedAt) &&
       [...text!.matchAll(/\(index (\d+)\)/g)].every(
         ([, index]) => at(index!).invokedAt < at(a!).invokedAt && at(index!).returnedAt > at(a!).invokedAt,
       ),

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { encodeRecord, scanRecords } from '../../../../system-under-test/kit/world/record.ts';
 import { Archive, type Entry } from '../../../../system-under-test/reference/ledger/archive.ts';
 import { bugs } from '../../../../system-under-test/reference/ledger/bugs.ts';
+import type { Block } from '../../../../system-under-test/reference/ledger/chain/block.ts';
 import { blockOf, genesisBlock, hashOf, rootOf } from '../../../../system-under-test/reference/ledger/chain/build.ts';
 import { forgedLog, rottenLog } from '../../../../system-under-test/reference/ledger/chain/damage.ts';
 import { rules } from '../../../../system-under-test/reference/ledger/rules.ts';
@@ -61,10 +62,10 @@ test('a log without certified blocks cannot be corrupted or forged', () => {
 });
 
 /** Archives that start with these uncertified blocks, after five rounds of upkeep. */
-async function archivesWith(held, heightOfLog) {
+async function archivesWith(held: Record<string, readonly Block[]>, heightOfLog: number) {
   const members = Object.keys(held);
   const receivers = new Map();
-  const timers = [];
+  const timers: (() => void)[] = [];
   const archives = await Promise.all(
     members.map((id) =>
       Archive.start({
@@ -73,12 +74,16 @@ async function archivesWith(held, heightOfLog) {
         rules,
         cluster: 'test',
         first: genesisBlock(2, 100, rules),
-        clock: { after: (_, callback) => timers.push(callback) },
+        clock: { after: (_: number, callback: () => void) => timers.push(callback) } as never,
         network: {
           send: (to, message) => queueMicrotask(() => receivers.get(to)(id, message)),
           receive: (receiver) => receivers.set(id, receiver),
         },
-        disk: { readLog: async () => held[id].map((block) => ({ block })), append() {}, sync: async () => {} },
+        disk: {
+          readLog: async () => held[id]!.map((block) => ({ block })),
+          append() {},
+          sync: async () => {},
+        } as never,
         fatal: (error) => expect.unreachable(error.message),
         reached() {},
       }),
