@@ -207,7 +207,9 @@ export class Execution implements AsyncDisposable {
 
   /** Keeps the checkpoint only if work is left. */
   end(isCutShort: boolean): void {
-    this.#settings.machines.end(this.#checkpoint, this.#executor, isCutShort);
+    const hasGivenUp = this.#planned.steering?.hasGivenUp === true;
+    if (hasGivenUp) this.#settings.terminal.log('the search ended early, because several runs in a row had an error');
+    this.#settings.machines.end(this.#checkpoint, this.#executor, isCutShort || hasGivenUp);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

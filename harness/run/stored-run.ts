@@ -79,7 +79,8 @@ async function confirmed(work: StoredRunOptions, first: StoredRun): Promise<Stor
     const plan = planOf(request);
     using _ = work.waits?.begin('a run at normal speed to confirm its finding', plan.timeLimitMs);
     const control = await runOnce({ ...common, plan, ...(schedule && { schedule }) });
-    if (control.verdict.verdict === 'violation') return control;
+    // A run that was cut short has skipped its control experiments.
+    if (control.verdict.verdict === 'violation' && !end.signal.aborted) return control;
     await rm(control.directory, { recursive: true });
     if (work.signal.aborted) return finish(work, first.directory, first);
     if (end.signal.aborted) break;

@@ -41,9 +41,14 @@ export class Steering {
     this.#exploration = new Exploration(seed);
   }
 
+  /** Once this is true, it stays true. */
+  get hasGivenUp(): boolean {
+    return this.#errorsInARow >= maxErrorsInARow;
+  }
+
   /** A thin run is repeated once. Thin companions of the opening get a cluster in which they have more of the load. */
   learn(drawn: DefaultRun, entry: CampaignRun): void {
-    this.#errorsInARow = entry.verdict === 'error' ? this.#errorsInARow + 1 : 0;
+    if (!this.hasGivenUp) this.#errorsInARow = entry.verdict === 'error' ? this.#errorsInARow + 1 : 0;
     if (entry.reached !== undefined) this.#exploration.add(entry.reached);
     if (drawn.purpose === 'calm' || drawn.isHurried) return;
     const { companions = [], main = [] } = Object.groupBy(judgedWorkloads({ runs: [entry] }).filter(isThin), (one) =>
@@ -59,7 +64,7 @@ export class Steering {
 
   /** Whether the run, or a repetition in its place, is worth its start and can end in time. */
   fits(run: SearchRun, leftMs: number): boolean {
-    if (this.#errorsInARow >= maxErrorsInARow) return false;
+    if (this.hasGivenUp) return false;
     if (run.drawn.purpose === 'calm') return this.#calmMs + this.#lengthMsOf(run.plan) <= calmShare * leftMs;
     return this.#canEnd(run, leftMs) || this.#repetitionFor(run, leftMs) !== undefined;
   }

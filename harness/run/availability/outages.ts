@@ -1,5 +1,6 @@
 /** The outages that bear on a verdict. */
 import type { Availability, Outage } from '../../store/availability.ts';
+import type { Observations } from '../../store/observations.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import { nsPerMs, nsPerSecond } from '../../support/time.ts';
 import { noFault } from './measure.ts';
@@ -47,8 +48,12 @@ export const openOutageIn = (availability: Availability | undefined, name: strin
 const companionFailoverMs = 20_000;
 
 /** For how long a correct system may serve nothing after a fault begins, as far as the run knows. */
-export const usualOutageMsOf = ({ failoverMs = 0, isCompanion }: RunRecord): number =>
-  Math.max(failoverMs, isCompanion ? companionFailoverMs : 0);
+export function usualOutageMsOf(run: RunRecord, { isVirtualTime, guarantees }: Observations): number {
+  // The declaration applies only to an outage that would be suspect.
+  if (guarantees.allowDoubts?.includes('outage')) return 0;
+  const { failoverMs = 0, speed = 1, isCompanion } = run;
+  return Math.max(failoverMs, isCompanion && !isVirtualTime ? companionFailoverMs / speed : 0);
+}
 
 /** For an outage that lasted until its fault or the load ended. */
 export const isNotablyLong = (open: Outage, usualMs = 0): boolean =>

@@ -14,7 +14,7 @@ import { minOkDuringFault } from '../verdict/coverage.ts';
 import { minCountsOf } from '../verdict/min-counts.ts';
 import { lacksLoadDuring, makeUpMsOf } from './missing-evidence.ts';
 import { excludedFrom } from './select-faults.ts';
-import { rejoinMsOf, serviceWaits } from './service-waits.ts';
+import { rejoinMsOf, type ServiceControl, serviceWaits } from './service-waits.ts';
 import type { VariedLoad } from './varied-load.ts';
 
 /** How long the nemesis may overrun the time limit, and the callback for how much of that it needs. */
@@ -28,13 +28,8 @@ export const faultTime = (time: Time): Stage['time'] => ({
 /** In real time, a line may come this much earlier than in the recorded run. On virtual time, it comes at the same time. */
 const earlyLineMs = 1000;
 
-export interface FaultControl {
-  readonly stop: AbortSignal;
-  /** In real time, aborts once the clients have stopped. Nothing can then show that the cluster serves. */
-  readonly idle: AbortSignal;
+export interface FaultControl extends ServiceControl {
   readonly overtime: Overtime | undefined;
-  /** Ends the faults and the load, because the cluster has stopped serving. */
-  readonly endLoad: () => void;
 }
 
 /** What faults act on. It records their actions in the schedule. */
@@ -86,7 +81,7 @@ export function injectFaults(
     journal: options.journal,
     failoverMs,
     speed: system.speed,
-    ...serviceWaits(state, running, AbortSignal.any([stop, idle]), endLoad),
+    ...serviceWaits(state, running, { stop, idle, endLoad }),
     makeUp: overtime && makeUpOf(state),
     needsRestart: mayRestart ? needsRestart : undefined,
     varyLoad: varied?.vary,

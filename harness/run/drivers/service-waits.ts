@@ -45,21 +45,32 @@ export async function untilEachServes(
     await sleep(time, pollMs, signal);
 }
 
+export interface ServiceControl {
+  readonly stop: AbortSignal;
+  /** In real time, aborts once the clients have stopped. Nothing can then show that the cluster serves. */
+  readonly idle: AbortSignal;
+  /** Ends the faults and the load, because the cluster has stopped serving. */
+  readonly endLoad: () => void;
+}
+
 export function serviceWaits(
   state: RunState,
   running: RunningCluster,
-  stop: AbortSignal,
-  endLoad: () => void,
+  { stop, idle, endLoad }: ServiceControl,
 ): Pick<NemesisOptions, 'untilReady' | 'untilServed' | 'untilCaughtUp'> {
   const { recoveryTimeout, recorder } = state;
   const { plan, environment } = state.options;
   const { failoverMs, nodes, system, request, workload } = plan;
+  const whileLoaded = AbortSignal.any([stop, idle]);
   const wait = { running, health: system.health, nodes, time: environment.time, signal: stop, stopsAtCrash: true };
 
   async function until(goal: Goal, isReached: () => boolean | Promise<boolean>, signal: AbortSignal): Promise<void> {
     const own = defined(recoveryTimeout, 'only a run in real time gives up');
     using _ = state.waitFor(`${goal.awaited} after a fault`, () => own.leftMs);
-    if ((await own.until(isReached, signal)) || (signal.aborted && own.waitedMs < lateMs)) return;
+    if (await own.until(isReached, AbortSignal.any([signal, idle]))) return;
+    if (signal.aborted && own.waitedMs < lateMs) return;
+    // The clients ran out of time before the cluster did.
+    if (!signal.aborted && idle.aborted && own.waitedMs < Math.max(lateMs, rejoinMsOf(state))) return endLoad();
     // The wait goes on after the load. Other faults may have been active meanwhile.
     own.begin(recorder.lastNoteNs / nsPerMs);
     state.unserved = state.activeClients.failingKinds;
@@ -97,7 +108,7 @@ export function serviceWaits(
   function nodesReturn(): NemesisOptions['untilReady'] {
     if (recoveryTimeout?.isExtensible && (request.hasDrawnFaults || failoverMs !== undefined))
       return async () => {
-        await untilEachServes(state.activeClients.lastServedNs, failoverMs ?? 0, environment.time, stop);
+        await untilEachServes(state.activeClients.lastServedNs, failoverMs ?? 0, environment.time, whileLoaded);
         await untilServed(isReady);
       };
     return failoverMs === undefined ? undefined : () => untilReady({ ...wait, limitMs: rejoinMsOf(state) });

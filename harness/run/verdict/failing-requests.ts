@@ -21,6 +21,9 @@ const explainedNs = 60 * nsPerSecond;
 /** A shorter fault may have ended before the failover. The default campaign kills the leader for 30 s. */
 const noFailoverNs = 20 * nsPerSecond;
 
+/** A system with a slow failover gets longer faults, which must not make it suspect. */
+const orSlowFailover = (ns: number, { run }: RecordedRun): number => Math.max(ns, 2 * (run.failoverMs ?? 0) * nsPerMs);
+
 /** For a larger share of failures, the nodes must have lost enough time. */
 const maxShareOfOverload = 1 / 5;
 
@@ -41,7 +44,7 @@ export function failingRequests(
     failures: new Failures(attempts, workload),
     // A failed recovery has its own doubt, which the system may declare.
     periods: periods.filter(({ faults }, at) => isRecovered || at === 0 || faults.length > 0),
-    graceNs: boundNs ?? explainedNs,
+    graceNs: boundNs ?? orSlowFailover(explainedNs, recorded),
     limitNs: (boundNs ?? unexplainedNs) + leaseMs * nsPerMs,
     hasBound: boundNs !== undefined,
   };
@@ -63,7 +66,8 @@ function longOutages(recorded: RecordedRun, { attempts, periods, limitNs }: Judg
       kind.outagesIn(period, limitNs).flatMap((gap) => {
         const hasFault = period.faults.length > 0;
         const isUnexplained = at === 0 && !hasFault && gap.fromNs >= kind.firstSuccessNs;
-        const allowedNs = isUnexplained ? limitNs : hasFault && gap.isOpen ? noFailoverNs : explainedNs;
+        const afterFaultNs = orSlowFailover(hasFault && gap.isOpen ? noFailoverNs : explainedNs, recorded);
+        const allowedNs = isUnexplained ? limitNs : afterFaultNs;
         const fault = period.faults.join() || noFault;
         const unsuccessful = kind.unsuccessfulIn(gap).length;
         const outage = { ...gap, kind: kind.name, fault, nodes, healthy: [...period.healthy], unsuccessful };

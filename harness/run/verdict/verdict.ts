@@ -74,7 +74,7 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
       rare: workload.isOwn ? undefined : workload.occasional,
       servedBy: vulnerablePartOf(run),
       minCounts: run.minCounts,
-      usualOutageMs: usualOutageMsOf(run),
+      usualOutageMs: usualOutageMsOf(run, observations),
       isVirtualTime: observations.isVirtualTime,
       isReplay: observations.isReplay,
       isRecoveryDelayed:
