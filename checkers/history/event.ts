@@ -118,6 +118,8 @@ function readField(field: string, content: unknown): unknown {
     case 'final?':
     case 'final':
       return typeof content === 'boolean' || content === null ? content : unknownField;
+    case 'falseFields':
+      return Array.isArray(content) ? content.map(String) : undefined;
     // Jepsen adds this to the `error` of a client that threw.
     case 'exception':
       return content;

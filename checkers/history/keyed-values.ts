@@ -67,7 +67,8 @@ function evidenceOf(history: History): 'keyed' | 'plain' | 'either' {
     if (key === ABSENT || hasNoInput) continue;
     const f = history.names.get(history.f[op]!);
     // The argument of a cas is a pair anyway, and a pair whose first element is a list is not a key with its value.
-    mayBeKeyed ||= f !== 'cas' && values.parts.list(key) === ABSENT;
+    const isPairWithArgument = f !== 'cas' || values.parts.list(values.part(inputId, 1)) !== ABSENT;
+    mayBeKeyed ||= isPairWithArgument && values.parts.list(key) === ABSENT;
     if (values.part(inputId, 1) !== nullElementId || operationsWithArgument.has(f)) continue;
     if (isQuery(f)) return 'keyed';
     hasKeyedCall = true;

@@ -24,7 +24,8 @@ export const unusedMappings = (errors: object | undefined, used: ReadonlySet<str
     .map((text) => ({
       line: 1,
       what: `no error with ${JSON.stringify(text)} was mapped`,
-      right: "expected the name of an unread field that is false or, in Porcupine's files, a part of an error's text",
+      right:
+        "expected an operation and its unread field that is false, as in cas.swapped, or, in Porcupine's files, a part of an error's text",
     }));
 
 export interface UnclearErrors {

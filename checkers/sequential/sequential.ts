@@ -105,7 +105,9 @@ export function checkSequential(
   if (second === undefined) return result;
   const { timeLimitMs, now } = options;
   const left = timeLimitMs !== undefined && now && { timeLimitMs: Math.max(0, startedMs + timeLimitMs - now()) };
-  const doubt = second.doubtOf(findOrder(model, second.history, { ...options, ...left, vacuous: 'pass' }).verdict);
+  const doubt = second.doubtOf(
+    checkSequential(model, second.history, { ...options, ...left, vacuous: 'pass' }).verdict,
+  );
   const { order: _, ...counts } = result;
   return doubt === undefined ? result : { ...counts, verdict: doubt };
 }

@@ -201,7 +201,7 @@ export class CsvTable {
   private falseFields(type: EventType): Pick<HistoryEvent, 'falseFields'> {
     if (type !== 'ok' && type !== 'fail') return {};
     const falseFields = this.unread
-      .filter(({ at }) => /^\s*false\s*$/i.test(this.row[at] ?? ''))
+      .filter(({ at }) => /^\s*f(?:alse)?\s*$/i.test(this.row[at] ?? ''))
       .map(({ name }) => name);
     return falseFields.length === 0 ? {} : { falseFields };
   }

@@ -21,16 +21,17 @@ export function emitEtcdHistory(unsorted: readonly Exchange[], sink: EventSink):
     return;
   }
   const translation = new Translation(new WrittenKeys(exchanges), sink);
-  const intervals = exchanges.flatMap((exchange): Interval[] => {
+  const requests = exchanges.map((exchange) => ({ exchange, accesses: translation.accesses(exchange) }));
+  const intervals = requests.flatMap(({ exchange, accesses }): Interval[] => {
     const { client, from, to, line } = exchange;
     // A process has one operation at a time, so further keys of a request get processes such as 7/2.
     const processOf = (at: number) => (at === 0 ? client : `${client}/${at + 1}`);
-    return translation.accesses(exchange).map((access, at) => ({ client: processOf(at), from, to, line, ...access }));
+    return accesses.map((access, at) => ({ client: processOf(at), from, to, line, ...access }));
   });
-  const keys = new Set(intervals.map(({ call }) => String(call.key)));
+  const keys = new Set(intervals.map(({ call }) => call.key));
   let revisionKey = '(revision)';
   while (keys.has(revisionKey)) revisionKey = `(${revisionKey})`;
-  emitIntervals(initialWrites(exchanges, keys).concat(intervals, revisionIntervals(exchanges, revisionKey)), sink);
+  emitIntervals(initialWrites(requests).concat(intervals, revisionIntervals(exchanges, revisionKey)), sink);
   translation.warnOfUnchecked();
 }
 

@@ -142,21 +142,17 @@ function nameOf(input: Value): string | undefined {
   return name === undefined || name === '' || typeof name === 'object' ? undefined : operationName(String(name));
 }
 
-/**
- * Go's omitempty leaves out 0, "" and nil alike. A read without a Value has therefore found nothing only if other reads
- * have one, and every update writes something else.
- */
-function omitsOnlyMissing(operations: readonly RecordedOperation[]): boolean {
-  const isRead = ({ input }: RecordedOperation): boolean => isQuery(nameOf(input) ?? '');
-  const hasValue = ({ output }: RecordedOperation): boolean =>
-    isObject(output) && fieldsOf(output, outputFields).value !== undefined;
-  const writesSomething = ({ input }: RecordedOperation): boolean => {
-    if (nameOf(input) === 'delete') return true;
-    const { value = null, to = value } = fieldsOf(isObject(input) ? input : {}, inputFields);
-    return Boolean(isList(to) ? to.at(-1) : to);
-  };
-  const { reads = [], updates = [] } = Object.groupBy(operations, (one) => (isRead(one) ? 'reads' : 'updates'));
-  return reads.some(hasValue) && !reads.every(hasValue) && updates.every(writesSomething);
+const isRead = ({ input }: RecordedOperation): boolean => isQuery(nameOf(input) ?? '');
+
+const hasValue = ({ output }: RecordedOperation): boolean =>
+  isObject(output) && fieldsOf(output, outputFields).value !== undefined;
+
+/** Go's omitempty leaves out 0, "" and nil alike. An `add` can reach 0 whatever its amount. */
+function mayStoreZeroValue({ input }: RecordedOperation): boolean {
+  const f = nameOf(input) ?? '';
+  if (isQuery(f) || f === 'delete') return false;
+  const { value = null, to = value } = fieldsOf(isObject(input) ? input : {}, inputFields);
+  return f === 'add' || !(isList(to) ? to.at(-1) : to);
 }
 
 class Translation {
@@ -169,7 +165,8 @@ class Translation {
   private readonly isOkOfCas: boolean;
   /** The operations that returned true at least once. For the others, false may be Go's zero value. */
   private readonly returningTrue: ReadonlySet<string | undefined>;
-  /** See `omitsOnlyMissing`. */
+  private readonly someReadHasValue: boolean;
+  /** A read without a Value has found the key missing. */
   private readonly omitsOnlyMissing: boolean;
 
   constructor(operations: readonly RecordedOperation[], sink: EventSink, errors: ErrorReading) {
@@ -180,7 +177,8 @@ class Translation {
     this.isOkOfCas = operations.some(isCas) && operations.filter(isOk).every(isCas);
     const isTrue = ({ output }: RecordedOperation) =>
       (isObject(output) ? fieldsOf(output, outputFields).result : output) === true;
-    this.omitsOnlyMissing = omitsOnlyMissing(operations);
+    this.someReadHasValue = operations.some((one) => isRead(one) && hasValue(one));
+    this.omitsOnlyMissing = this.someReadHasValue && !operations.some(mayStoreZeroValue);
     this.returningTrue = new Set(operations.filter(isTrue).map(({ input }) => nameOf(input)));
   }
 
@@ -248,7 +246,8 @@ class Translation {
     const applied = f === 'cas' ? (ok ?? result ?? value) : f === 'delete' ? (result ?? exists) : result;
     if (value === undefined && applied === undefined && exists !== false) {
       if (isUpdate(f)) this.warnOfUnread('Output', rest, line);
-      else if (Object.keys(rest).length > 0) return { type: 'ok', value: rest };
+      else if (Object.keys(rest).length > 0 && !(isQuery(f) && this.someReadHasValue))
+        return { type: 'ok', value: rest };
       if (isUpdate(f)) return { type: 'ok', ...responseOf(f, input, null) };
       if (!this.omitsOnlyMissing || exists === true || !/^(?:read|get)$/.test(f)) return { type: 'ok' };
       this.warn(line, omittedValuesWarning.what, omittedValuesWarning.right);

@@ -2,7 +2,7 @@ import type { History } from '../../history/history.ts';
 import type { Verdict } from '../../verdict.ts';
 import { errorsAsResponses } from './errors-as-responses.ts';
 import { withoutFalseFields } from './false-fields.ts';
-import { omittedAsInitial } from './omitted-values.ts';
+import { withoutOmittedValues } from './omitted-values.ts';
 import { pairsAsKeys } from './pairs-as-keys.ts';
 import type { ReadObject, SecondReading } from './second-reading.ts';
 import { withoutStoredValues } from './stored-values.ts';
@@ -10,11 +10,11 @@ import { withoutStoredValues } from './stored-values.ts';
 /** The reading of the file that could change this verdict, if there is one. */
 export function otherReadingOf(history: History, verdict: Verdict, object: ReadObject = {}): SecondReading | undefined {
   if (verdict.kind === 'pass') return errorsAsResponses(history, object);
-  const omitted = omittedAsInitial(history, object);
-  if (omitted !== undefined || verdict.kind !== 'violation') return omitted;
+  if (verdict.kind !== 'violation') return undefined;
   return (
+    withoutOmittedValues(history, verdict, object) ??
     pairsAsKeys(history, verdict) ??
-    withoutFalseFields(history, verdict) ??
+    withoutFalseFields(history, verdict, object) ??
     withoutStoredValues(history, verdict, object)
   );
 }

@@ -59,7 +59,7 @@ describe('a field that is not read', () => {
             : write(to);
       return events.map((event) => ({ ...event, key, ...more }));
     });
-  const errors = { hit: 'absent', matched: 'fail' } as const;
+  const errors = { 'read.hit': 'absent', 'cas.matched': 'fail' } as const;
 
   test('never makes a correct history a violation, and its meaning settles the verdict', () =>
     forSessions((steps) => {
@@ -80,6 +80,19 @@ describe('a field that is not read', () => {
     expect(verdictOf([...write(1), ...read(1, cached), ...read(null, cached)]).kind).toBe('violation');
   });
 
+  test('is mapped only for the named operation', () => {
+    const zero = { matched: false };
+    const events = [...write(1, zero), ...call('cas', [1, 2], [1, 2]), ...call('cas', [1, 3], [1, 3], zero)];
+    expect(verdictOf([...events, ...read(2, zero)], { errors }).kind).toBe('pass');
+    expect(verdictOf([...events, ...read(1, zero)], { errors }).kind).toBe('violation');
+  });
+
+  test('has shown no effect if the value that is read has another source', () => {
+    const failed = call('cas', [7, 2], [7, 2], { matched: false });
+    expect(verdictOf([...failed, ...read(2)], { initial: 2 }).kind).toBe('undecided');
+    expect(verdictOf([...write(1), ...failed, ...call('add', 1, 1), ...read(2)]).kind).toBe('undecided');
+  });
+
   const mismatch = [...write(1), ...call('cas', [2, 3], [2, 3], { matched: false }), ...read(1)];
 
   test.for([
@@ -95,9 +108,12 @@ describe('a field that is not read', () => {
       ],
     ],
   ] as const)('is named with its remedy in %s', ([, records]) => {
-    expect(verdictOf(records)).toMatchObject({ kind: 'undecided', why: expect.stringContaining("'matched=MEANING'") });
-    expect(verdictOf(records, { errors: { matched: 'fail' } }).kind).toBe('pass');
-    expect(verdictOf(records, { errors: { matched: 'ok' } }).kind).toBe('violation');
+    expect(verdictOf(records)).toMatchObject({
+      kind: 'undecided',
+      why: expect.stringContaining("'cas.matched=MEANING'"),
+    });
+    expect(verdictOf(records, { errors: { 'cas.matched': 'fail' } }).kind).toBe('pass');
+    expect(verdictOf(records, { errors: { 'cas.matched': 'ok' } }).kind).toBe('violation');
   });
 });
 
@@ -138,6 +154,8 @@ describe('a write that completes with the stored value', () => {
 
   test('does not excuse other reads', () => {
     expect(verdictOf([...stored, ...read('pear')]).kind).toBe('violation');
+    const onOtherKey = read('pear').map((event) => ({ ...event, key: 'b' }));
+    expect(verdictOf([...stored, ...read({ text: 'apple', rev: 4 }), ...onOtherKey]).kind).toBe('violation');
     expect(verdictOf([...stored, ...read({ text: 'apple', rev: 4 }), ...read(null)]).kind).toBe('violation');
   });
 
@@ -152,9 +170,13 @@ describe("Porcupine's operations", () => {
   const put = (value: Value): [object, object] => [{ type: 'Put', key: 'a', value }, {}];
   const get = (value?: Value): [object, object] => [{ type: 'Get', key: 'a' }, { value }];
 
-  test.for([null, ''])('an omitted Value is a missing key, which reads as %j', (initial) => {
-    expect(verdictOf(inTurn(get(), put('one'), get('one')), { initial, plainNames: true }).kind).toBe('pass');
-    expect(verdictOf(inTurn(put('one'), get('one'), get()), { initial, plainNames: true }).kind).toBe('violation');
+  test('an omitted Value is a missing key', () => {
+    expect(verdictOf(inTurn(get(), put('one'), get('one')), { plainNames: true }).kind).toBe('pass');
+    expect(verdictOf(inTurn(put('one'), get('one'), get()), { plainNames: true }).kind).toBe('violation');
+  });
+
+  test('an omitted Value may be the initial one', () => {
+    expect(verdictOf(inTurn(get(), put('one'), get('one')), { plainNames: true, initial: '' }).kind).toBe('undecided');
   });
 
   test('an omitted Value is unclear if an empty one is written', () => {
@@ -187,6 +209,7 @@ describe('a history of etcd', () => {
   test('has a violation if an old value returns, or one appears that is neither old nor written', () => {
     expect(kindOf(range(415, 'old', 412), put(416, 'new'), range(416, 'old', 412))).toBe('violation');
     expect(kindOf(put(416, 'new'), range(417, 'other', 417))).toBe('violation');
+    expect(kindOf(put(416, 'new'), remove(417), remove(418))).toBe('violation');
   });
 
   test('starts empty at revision 2', () => {
