@@ -1,5 +1,5 @@
 import type { Format } from './formats/detect-format.ts';
-import type { PairingOptions } from './pairing.ts';
+import type { PairingOptions } from './pairing-options.ts';
 
 /** How to read a history. */
 export interface ReadOptions extends PairingOptions {
