@@ -2,19 +2,20 @@
 import { isQuery } from '../../history/formats/operation-names.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import { canonical, isList } from '../../history/tables/values.ts';
+import { inputOf } from '../search/recorded.ts';
 
-/** `column` is the input or the output. */
-export function valueWrittenBy(history: History, op: number, column = history.input): string | undefined {
+/** `id` is that of the input or the output. */
+export function valueWrittenBy(history: History, op: number, id = inputOf(history, op)): string | undefined {
   const name = history.names.get(history.f[op]!);
-  if (isQuery(name) || column[op] === ABSENT) return undefined;
-  const value = history.values.get(column[op]!);
+  if (isQuery(name) || id === ABSENT) return undefined;
+  const value = history.values.get(id);
   return canonical(name === 'cas' && isList(value) ? (value.at(-1) ?? null) : value);
 }
 
 /** What a read returned, or what a compare-and-set expected and found. */
 export function valueFoundBy(history: History, op: number): string | undefined {
   const name = history.names.get(history.f[op]!);
-  const id = name === 'cas' ? history.input[op]! : history.output[op]!;
+  const id = name === 'cas' ? inputOf(history, op) : history.output[op]!;
   if (history.outcome[op] !== OK || id === ABSENT) return undefined;
   const value = history.values.get(id);
   if (name !== 'cas') return isQuery(name) ? canonical(value) : undefined;

@@ -28,11 +28,11 @@ export function withoutStoredValues(
     return keys.has(history.key[op]) && !needsNoWrite.has(value) && !written.has(onKey(op, value));
   });
   const found = new Set(doubtful.map((op) => onKey(op, valueFoundBy(history, op))));
-  const write = changed.find((op) => found.has(onKey(op, valueWrittenBy(history, op, history.output))));
+  const write = changed.find((op) => found.has(onKey(op, valueWrittenBy(history, op, history.output[op]))));
   if (write === undefined) return undefined;
   const cause =
     `the write at index ${history.index(write)} is invoked with ${valueWrittenBy(history, write)}, but completes with ` +
-    `${valueWrittenBy(history, write, history.output)}, which is read later (record each value in one form)`;
+    `${valueWrittenBy(history, write, history.output[write])}, which is read later (record each value in one form)`;
   return withUnknownOutcomes(history, doubtful, cause, violation);
 }
 
