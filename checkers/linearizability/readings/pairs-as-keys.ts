@@ -9,7 +9,7 @@ const cause =
   'every value is a pair, and may be [key, value] (if it is, use faultline check FILE --model NAME --keyed; ' +
   'otherwise faultline check FILE --model NAME --no-keyed)';
 
-/** If the reader could not tell whether values contain keys, a violation must hold either way. */
+/** If it is unclear whether the values contain keys, a violation must hold either way. */
 export function pairsAsKeys(history: History, { why }: Violation): SecondReading | undefined {
   if (!history.warnings?.includes(ambiguousPairsWarning) || !(history instanceof Columns)) return undefined;
   const { key, input, output } = history;
