@@ -5,6 +5,7 @@ import type { Value } from '../../../checkers/history/operation.ts';
 import type { ReadOptions } from '../../../checkers/history/read-options.ts';
 import { checkLinearizability } from '../../../checkers/linearizability/linearizability.ts';
 import { models } from '../../../checkers/models/models.ts';
+import { jepsenLines } from '../../../harness/report/export/jepsen.ts';
 
 function verdictOf(
   records: readonly object[] | string,
@@ -14,6 +15,11 @@ function verdictOf(
   const read = readHistory(Buffer.from(text), options);
   if (read.kind === 'malformed') return { kind: 'malformed', why: Object.values(read.problems[0]!).join(' ') };
   return checkLinearizability(models.get('kv')!, read.history, initial === undefined ? {} : { initial }).verdict;
+}
+
+function exported(records: readonly object[]): string {
+  const read = readHistory(JSON.stringify(records));
+  return read.kind === 'history' ? [...jepsenLines(read.history)].join('\n') : '';
 }
 
 const call = (f: string, input: Value, output: Value, more: object = {}) => [
@@ -97,6 +103,7 @@ describe('a field that is not read', () => {
 
   test.for([
     ['JSON lines', mismatch],
+    ['an export', exported(mismatch)],
     ['events out of order', mismatch.map((one, index) => ({ ...one, index })).reverse()],
     ['a table', 'client,op,value,start,end,matched\n0,write,1,1,2,\n0,cas,"[2,3]",3,4,FALSE\n0,read,1,5,6,\n'],
     [
