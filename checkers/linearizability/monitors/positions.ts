@@ -27,3 +27,15 @@ export function byClass(items: Int32Array, classOf: Int32Array, classes: number)
   for (const item of items) order[end[classOf[item]!]!++] = item;
   return order;
 }
+
+/** How many of the ascending numbers are below the limit. */
+export function countBelow(numbers: ArrayLike<number>, limit: number): number {
+  let low = 0;
+  let high = numbers.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (numbers[middle]! < limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,3 +1,4 @@
+import { countBelow } from '../monitors/positions.ts';
 import type { Cell } from './cell.ts';
 import type { ClassTable } from './class-table.ts';
 import { EXCHANGES, MAY_EXCHANGE, NO_VALUE, OBSERVES, UNMENTIONED_VALUE } from './effects.ts';
@@ -96,16 +97,4 @@ function openAt({ window, cell, timing }: StretchSource, position: number): numb
     definite--;
   }
   return open.filter((op) => cell.makes[op] !== NO_VALUE).sort((a, b) => a - b);
-}
-
-/** How many of the ascending numbers are below the limit. */
-function countBelow(numbers: Int32Array, limit: number): number {
-  let low = 0;
-  let high = numbers.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (numbers[middle]! < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -3,6 +3,7 @@ import type { Decision, Procedure, Subproblem } from '../../procedure.ts';
 import { type Intervals, intervalsOf } from '../intervals.ts';
 import { SubsetSums } from './subset-sums.ts';
 import { amountsOf } from './tally.ts';
+import { UnknownAdds } from './unknown-adds.ts';
 
 /** With fewer indeterminate adds, the general search tries all their subsets quickly. */
 const minUnknownAdds = 12;
@@ -22,7 +23,7 @@ export const counterBeam: Procedure = {
   decide(subproblem, checkpoint): Decision | undefined {
     const problem = problemOf(subproblem, checkpoint);
     if (problem === undefined) return undefined;
-    const sums = new SubsetSums(problem.amounts);
+    const sums = new SubsetSums(problem.unknown.amounts);
     for (const width of widths) {
       let beam = [firstOrder(problem)];
       for (let depth = 0; depth < problem.definite.length && beam.length > 0; depth++) {
@@ -45,9 +46,7 @@ interface Problem extends Intervals {
   readonly delta: Float64Array;
   /** The definite operations, in order of invocation. */
   readonly definite: readonly number[];
-  /** The distinct amounts of the indeterminate adds, descending, and the adds of each amount in order of invocation. */
-  readonly amounts: readonly number[];
-  readonly adds: readonly (readonly number[])[];
+  readonly unknown: UnknownAdds;
 }
 
 /** Undefined unless there are many indeterminate adds, and all sums are exact integers. */
@@ -62,11 +61,9 @@ function problemOf(subproblem: Subproblem, checkpoint: () => void): Problem | un
   const ops = [...part.ops.keys()];
   const unknown = ops.filter((op) => part.definite[op] === 0 && delta[op] !== 0);
   if (unknown.length < minUnknownAdds) return undefined;
-  const byAmount = Map.groupBy(unknown, (op) => delta[op]!);
-  const amounts = [...byAmount.keys()].sort((a, b) => b - a);
   const definite = ops.filter((op) => part.definite[op] === 1);
-  const adds = amounts.map((amount) => byAmount.get(amount)!);
-  return { ...intervalsOf(part), initial, totals, delta, definite, amounts, adds };
+  const { call, ret } = intervalsOf(part);
+  return { call, ret, initial, totals, delta, definite, unknown: new UnknownAdds(unknown, delta, call) };
 }
 
 /** A linearization of some operations. */
@@ -83,14 +80,14 @@ interface Order {
   readonly cost: number;
 }
 
-const firstOrder = ({ initial, amounts }: Problem): Order => ({
+const firstOrder = ({ initial, unknown }: Problem): Order => ({
   previous: undefined,
   op: -1,
   total: initial,
   pending: [],
   next: 0,
   cost: 0,
-  used: amounts.map(() => 0),
+  used: unknown.noneUsed,
 });
 
 /** A definite operation that could come next. */
@@ -112,7 +109,7 @@ function cheapest(moves: readonly Move[], width: number): Order[] {
 
 /** Each operation takes effect as late as possible, just before the first remaining one returns. */
 function movesAfter(previous: Order, problem: Problem, sums: SubsetSums): Move[] {
-  const { call, ret, totals, delta, definite, adds } = problem;
+  const { call, ret, totals, delta, definite, unknown } = problem;
   const { total, used, cost } = previous;
   const candidates = [...previous.pending];
   let { next } = previous;
@@ -121,13 +118,13 @@ function movesAfter(previous: Order, problem: Problem, sums: SubsetSums): Move[]
     candidates.push(definite[next]!);
     deadline = Math.min(deadline, ret[definite[next]!]!);
   }
-  const available = adds.map((ops, at) => ops.findLastIndex((op) => call[op]! < deadline) + 1 - used[at]!);
+  const available = unknown.available(used, deadline);
   // A read of the current total loses nothing by coming first.
   const read = candidates.find((op) => delta[op] === 0 && totals[op] === total);
   return (read === undefined ? candidates : [read]).map((op) => {
     const gap = Number.isNaN(totals[op]) ? 0 : totals[op]! - delta[op]! - total;
     const pending = candidates.filter((other) => other !== op);
-    sums.steps += candidates.length + adds.length;
+    sums.steps += candidates.length + available.length;
     const orderWith = (counts: readonly number[]): Order => ({
       previous,
       op,
@@ -156,11 +153,11 @@ function best(orders: Order[], width: number): Order[] {
   return kept;
 }
 
-function operationsOf(last: Order, { adds }: Problem): Int32Array {
+function operationsOf(last: Order, { unknown }: Problem): Int32Array {
   const reversed: number[] = [];
   for (let order = last; order.previous !== undefined; order = order.previous) {
     const { op, used, previous } = order;
-    reversed.push(op, ...adds.flatMap((ops, at) => ops.slice(previous.used[at], used[at])));
+    reversed.push(op, ...unknown.between(previous.used, used));
   }
   return Int32Array.from(reversed.reverse());
 }

@@ -2,7 +2,6 @@ import type { Part } from '../../part.ts';
 import { EarliestFirst } from '../earliest.ts';
 import { checkpointMask } from '../evidence.ts';
 import type { Intervals } from '../intervals.ts';
-import { GapFiller } from './gap-filler.ts';
 import { OBSERVES, PINNED, type Tally, UNIT } from './tally.ts';
 
 /** The operation that could not take effect, and the event position by which it had to. */
@@ -20,9 +19,6 @@ export interface Stop {
  * taken it too. An exchange argument makes it use our adds: where it applies a different unit add, ours has been
  * invoked and returns no later, so the two can be swapped. Hence it cannot take any step that we cannot, and we pass an
  * observed total no sooner than it does.
- *
- * This assumes that all those adds have one amount. If they do not (`mixed`), reaching the end still yields a
- * valid order, but a stop proves nothing.
  */
 export class CounterSweep {
   /** The operations in the order in which they took effect. */
@@ -35,8 +31,6 @@ export class CounterSweep {
   private readonly definite: EarliestFirst;
   private readonly unknown: number[] = [];
   private unknownUsed = 0;
-  /** Replaces `unknown` if the indeterminate adds have different amounts. */
-  private readonly filler: GapFiller | undefined;
   /** For each total, the head of a list of waiting operations, linked through `nextWaiting`. */
   private readonly waiting = new Map<number, number>();
   private readonly nextWaiting: Int32Array;
@@ -49,7 +43,6 @@ export class CounterSweep {
     this.done = new Uint8Array(length);
     this.nextWaiting = new Int32Array(length);
     this.definite = new EarliestFirst(ret);
-    this.filler = tally.mixed ? new GapFiller(tally) : undefined;
   }
 
   /** Returns where the sweep stopped, or `undefined` if it reached the end. O(n log p) for p concurrent operations. */
@@ -75,8 +68,7 @@ export class CounterSweep {
         return before[op]! >= this.total;
       case UNIT:
         if (this.part.definite[op] === 1) this.definite.push(op);
-        else if (this.filler === undefined) this.unknown.push(op);
-        else this.filler.add(op);
+        else this.unknown.push(op);
         return true;
       default:
         if (this.part.definite[op] === 1) this.finish(op);
@@ -103,16 +95,12 @@ export class CounterSweep {
   private step(): boolean {
     const pinned = this.pinnedFrom.get(this.total);
     if (pinned !== undefined) this.pinnedFrom.delete(this.total);
-    const op = pinned ?? this.definite.pop() ?? this.nextUnknown();
+    const op = pinned ?? this.definite.pop() ?? this.unknown[this.unknownUsed++];
     if (op === undefined) return false;
     this.total += this.tally.delta[op]!;
     this.finish(op);
     this.satisfy();
     return true;
-  }
-
-  private nextUnknown(): number | undefined {
-    return this.filler === undefined ? this.unknown[this.unknownUsed++] : this.filler.take(this.total);
   }
 
   private satisfy(): void {

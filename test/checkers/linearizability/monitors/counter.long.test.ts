@@ -2,11 +2,12 @@ import { describe, expect, test } from 'vitest';
 import type { Value } from '../../../../checkers/history/operation.ts';
 import { counterMonitor } from '../../../../checkers/linearizability/monitors/counter/counter.ts';
 import { sweep } from '../../sweep.ts';
+import { replays } from '../brute-force.ts';
 import { generated } from '../generated.ts';
 import { objects, type SequentialObject } from '../objects.ts';
 import { Random } from '../random.ts';
 import type { Call } from '../recording.ts';
-import { agreesWithDefinition, agreesWithSearch, expectReasons, noCounts } from './agreement.ts';
+import { agreesWithDefinition, agreesWithSearch, decide, expectReasons, noCounts } from './agreement.ts';
 
 const small = sweep(7000);
 const middle = sweep(400);
@@ -57,7 +58,40 @@ function dropSomeTotals(calls: readonly Call[], seed: number): Call[] {
   });
 }
 
+/** A legal history in which about eight calls overlap. Adds return no total, and a tenth of them time out. */
+function withMixedAmounts(random: Random, length: number): Call[] {
+  let total = 0;
+  const calls = Array.from({ length }, (_, at): Call => {
+    const invokedAt = at - random.below(8) - 0.25 + at / length / 10;
+    const returnedAt = at + random.below(8) + 0.25 + at / length / 10;
+    if (random.chance(0.4)) return { f: 'read', outcome: 'ok', output: total, invokedAt, returnedAt };
+    const input = 1 + random.below(5);
+    const isLost = random.chance(0.1);
+    if (!isLost || random.chance(0.5)) total += input;
+    return {
+      f: 'add',
+      input,
+      invokedAt,
+      outcome: isLost ? 'unknown' : 'ok',
+      returnedAt: isLost ? Infinity : returnedAt,
+    };
+  });
+  return calls.sort((a, b) => a.invokedAt - b.invokedAt);
+}
+
 describe('the monitor of a counter', () => {
+  test('finds a valid order for long histories with mixed amounts and timeouts', () => {
+    const { object } = anyCounter(0);
+    for (let seed = 1; seed <= 20; seed++) {
+      const calls = withMixedAmounts(new Random(seed), 2000);
+      const decision = decide({ monitor, object, calls });
+      const order = decision?.kind === 'linearizable' ? Array.from(decision.order()) : [];
+      expect(replays({ ...object, fresh: 0 }, calls, undefined, order, { failedCas: 'ignore' }), `seed ${seed}`).toBe(
+        true,
+      );
+    }
+  });
+
   test('agrees with the definition', { timeout: 600_000 }, () => {
     const counts = noCounts();
     for (let seed = 1; seed <= small; seed++) {
