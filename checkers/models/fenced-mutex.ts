@@ -24,7 +24,7 @@ interface Grant {
   readonly hasLapsed?: true;
 }
 
-interface FencedLockState {
+export interface FencedLockState {
   readonly grant: Grant | null;
   /** The highest token observed. It survives release and expiry. */
   readonly last: Token;

@@ -22,7 +22,7 @@ interface Holder {
 /**
  * `sinceNs` is the earliest time at which the lock can have entered this state, because a lease had to expire first.
  */
-interface Lock {
+export interface Lock {
   readonly holder: Holder | null;
   readonly sinceNs: number;
   /** If a release freed the lock: when it was invoked. */

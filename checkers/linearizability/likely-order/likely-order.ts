@@ -1,4 +1,6 @@
+import { ABSENT } from '../../history/history.ts';
 import { hasMember } from '../../models/optional-members.ts';
+import { field } from '../../models/value.ts';
 import { unknownCountOf } from '../part.ts';
 import type { Procedure } from '../procedure.ts';
 import { ClassTable } from '../search/class-table.ts';
@@ -46,11 +48,17 @@ export const likelyOrder: Procedure = {
   },
 };
 
-/** The search considers every earlier indeterminate operation at each move. That is cheap as long as there are few. */
-const minUnknownOfLocks = 100;
+/** At each move, the search considers the indeterminate acquires of all owners that are still active. */
+const minUnknownOfSameOwners = 100;
 
 export const likelyOrderOfLocks: Procedure = {
   name: likelyOrder.name,
-  decide: (subproblem, checkpoint) =>
-    unknownCountOf(subproblem.part) < minUnknownOfLocks ? undefined : likelyOrder.decide(subproblem, checkpoint),
+  decide(subproblem, checkpoint) {
+    const { history, part } = subproblem;
+    const unknown = part.ops.filter((op, own) => part.definite[own] === 0 && history.input[op] !== ABSENT);
+    const owners = new Set(Array.from(unknown, (op) => field(history.values.get(history.input[op]!), 'owner')));
+    return unknown.length - owners.size < minUnknownOfSameOwners
+      ? undefined
+      : likelyOrder.decide(subproblem, checkpoint);
+  },
 };

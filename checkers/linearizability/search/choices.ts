@@ -35,14 +35,19 @@ export class Choices {
   }
 
   private listUnknown(blocked: number): void {
-    const { unknowns, wants, cell, reductions } = this.setting;
+    const { unknowns, wants, escapes, cell, locks, transitions, reductions } = this.setting;
+    const { state, position } = this.configuration;
+    if (locks !== undefined) {
+      for (const op of locks.at(position, transitions.state(state))) this.listNext(unknowns.groupOf[op]!, blocked);
+      return;
+    }
     if (wants === undefined || !reductions.wanted) {
       for (let group = 0; group < unknowns.groupCount; group++) this.listNext(group, blocked);
       return;
     }
-    for (const group of wants.candidates()) {
+    for (const group of wants.escape ? escapes!.from(state, position) : wants.writersOfWanted()) {
       const sample = unknowns.sample(group);
-      if (wants.isWorthTrying(sample, this.configuration.state, cell!.makes[sample]!)) this.listNext(group, blocked);
+      if (wants.isWorthTrying(sample, state, cell!.makes[sample]!)) this.listNext(group, blocked);
     }
   }
 

@@ -1,6 +1,8 @@
 import { Cell } from './cell.ts';
 import type { ClassTable } from './class-table.ts';
+import { Escapes } from './escapes.ts';
 import { GrowthLookAhead } from './growth.ts';
+import { isLock, LockCandidates } from './lock-candidates.ts';
 import { LookAhead } from './look-ahead.ts';
 import type { Reductions } from './reductions.ts';
 import { ModelSteps, type Steps } from './steps.ts';
@@ -23,11 +25,13 @@ export class SearchContext {
   readonly done: Uint8Array;
   readonly steps: Steps;
   readonly unknowns: IndeterminateOps;
-  /** These three are set if the model declares the effect of every operation. */
+  /** These four are set if the model declares the effect of every operation. */
   readonly cell: Cell | undefined;
   readonly lookAhead: LookAhead | undefined;
   readonly wants: WantedValues | undefined;
+  readonly escapes: Escapes | undefined;
   readonly growth: GrowthLookAhead | undefined;
+  readonly locks: LockCandidates | undefined;
   /** R7 is used. */
   readonly covers: boolean;
   /** R4 is used. */
@@ -57,15 +61,18 @@ export class SearchContext {
     if (this.cell !== undefined) {
       this.lookAhead = new LookAhead(this.cell, this.timing, this.done, part);
       this.wants = new WantedValues(this.cell, this.unknowns, this.timing.calls);
+      this.escapes = new Escapes(this.cell, this.unknowns, this.timing);
     } else if (classes.model.growth !== undefined && reductions.growth) {
       this.growth = new GrowthLookAhead(part, classes, transitions, this.timing, this.done);
+    } else if (isLock(classes.model) && reductions.wanted && part.unknown.length > 0) {
+      this.locks = new LockCandidates(part, classes, this.timing, this.done);
     }
   }
 
   /** Bytes held, excluding shared tables. */
   get bytes(): number {
-    const { part, steps, unknowns, lookAhead, growth, wants } = this;
-    const ahead = (lookAhead?.bytes ?? 0) + (growth?.bytes ?? 0) + (wants?.bytes ?? 0);
+    const { part, steps, unknowns, lookAhead, growth, wants, escapes } = this;
+    const ahead = (lookAhead?.bytes ?? 0) + (growth?.bytes ?? 0) + (wants?.bytes ?? 0) + (escapes?.bytes ?? 0);
     return 9 * part.ops.length + steps.bytes + unknowns.bytes + ahead;
   }
 }

@@ -45,7 +45,7 @@ const refuterSlice = 256;
  * - R2: the order of moves: what unblocks first. An order loses nothing.
  * - R3, R4, R6: `look-ahead.ts`, `dead-writes.ts`, `unobservable.ts` and `wants.ts`.
  * - R5: of pending twins (the same class) only the one that returns first; one that never returns last, in order of
- *   invocation. In a completion that uses another first, the two can change places.
+ *   invocation. In a completion that uses another first, the two can change places. See also `escapes.ts`.
  * - R6: for models that declare no effects, an indeterminate operation that leaves the state as it is, or whose only
  *   trace is wiped out by the next move, is not used: leaving it out is a completion too.
  * - R7, ours: a pending write is *covered* once another write was linearized, or its value was there, while it was

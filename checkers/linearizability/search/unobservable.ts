@@ -14,10 +14,10 @@ import {
 
 /**
  * R6, before the search: drops unobservable indeterminate operations. A value is *needed* if a definite operation needs
- * it, if an operation denies some other value (this value may have caused the denial), or if an indeterminate exchange
- * turns it into a needed value. An indeterminate operation that writes no needed value can be removed from any
- * linearization: nothing needed its value while it was present, and indeterminate exchanges from the preceding value,
- * which would now succeed, can be removed as well.
+ * it, if it may have replaced a value that an operation denies, or if an indeterminate exchange turns it into a needed
+ * value. An indeterminate operation that writes no needed value can be removed from any linearization: nothing needed
+ * its value while it was present, and indeterminate exchanges from the preceding value, which would now succeed, can be
+ * removed as well.
  *
  * Nothing is dropped unless the model declares the effect of every operation in the part. O(operations).
  */
@@ -52,7 +52,10 @@ function neededValues(
   }
   if (refused.size > 0) {
     for (const op of unknown) {
-      const value = makes[classOf[op]!]!;
+      const opClass = classOf[op]!;
+      const value = makes[opClass]!;
+      const isExchange = kinds[opClass] === EXCHANGES || kinds[opClass] === MAY_EXCHANGE;
+      if (isExchange && !refused.has(needs[opClass]!)) continue;
       if (value !== NO_VALUE && isOther(refused, value)) needed.add(value);
     }
   }

@@ -35,12 +35,11 @@ export class WantedValues {
    *     write 2                  |----...
    *     order: write 1, write 2, cas 1->3 fails
    */
-  private escape = false;
+  escape = false;
   /** Some pending write is not covered. */
   private uncovered = false;
   /** By value: the groups of indeterminate operations that write it. */
   private readonly writers = new Map<number, number[]>();
-  private readonly all: readonly number[];
   private readonly exchanging: boolean;
 
   constructor(cell: Cell, unknowns: IndeterminateOps, calls: Int32Array) {
@@ -49,9 +48,9 @@ export class WantedValues {
     this.calls = calls;
     this.stamps = new Int32Array(cell.valueCount);
     this.list = new Int32Array(cell.valueCount);
-    this.all = Array.from({ length: unknowns.groupCount }, (_, group) => group);
-    this.exchanging = this.all.some((group) => this.exchanges(group));
-    for (const group of this.all) {
+    const all = Array.from({ length: unknowns.groupCount }, (_, group) => group);
+    this.exchanging = all.some((group) => this.exchanges(group));
+    for (const group of all) {
       const makes = cell.makes[unknowns.sample(group)]!;
       const groups = this.writers.get(makes);
       if (groups === undefined) this.writers.set(makes, [group]);
@@ -65,7 +64,7 @@ export class WantedValues {
   }
 
   get bytes(): number {
-    return 8 * this.stamps.length + 8 * this.all.length + 80 * this.writers.size;
+    return 8 * this.stamps.length + 8 * this.unknowns.groupCount + 80 * this.writers.size;
   }
 
   /** Recomputes the wanted values for this position and state. */
@@ -102,9 +101,8 @@ export class WantedValues {
     return wanted || this.escape;
   }
 
-  /** A superset of the groups of indeterminate operations that write a wanted value. */
-  candidates(): readonly number[] {
-    if (this.escape) return this.all;
+  /** The groups of indeterminate operations that write a value that is wanted by name. */
+  writersOfWanted(): readonly number[] {
     if (this.writers.size === 0) return [];
     const found: number[] = [];
     for (let at = 0; at < this.count; at++)

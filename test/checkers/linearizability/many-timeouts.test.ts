@@ -19,16 +19,19 @@ function check(model: string, steps: readonly Step[], initial?: Value) {
 
 const timeout = { type: 'info' } as const;
 
-test.for(['owner-mutex', 'fenced-mutex'])('%s passes with hundreds of timeouts without the search', (model) => {
-  const steps = Array.from({ length: 300 }, (_, token): Step[] => [
-    ['acquire', { owner: `a${token}` }, { result: token }],
-    ['acquire', { owner: `b${token}` }, timeout],
-    ['acquire', { owner: `c${token}` }, { result: false }],
-    ['release', { owner: `a${token}`, token }, { result: true }],
-  ]).flat();
-  const { verdict, perKey } = check(model, steps);
-  expect([verdict.kind, perKey[0]!.procedure]).toEqual(['pass', 'likely-order']);
-});
+test.for(['owner-mutex', 'fenced-mutex'])(
+  '%s passes with hundreds of timeouts of one owner without the search',
+  (model) => {
+    const steps = Array.from({ length: 300 }, (_, token): Step[] => [
+      ['acquire', { owner: `a${token}` }, { result: token }],
+      ['acquire', { owner: 'b' }, timeout],
+      ['acquire', { owner: `c${token}` }, { result: false }],
+      ['release', { owner: `a${token}`, token }, { result: true }],
+    ]).flat();
+    const { verdict, perKey } = check(model, steps);
+    expect([verdict.kind, perKey[0]!.procedure]).toEqual(['pass', 'likely-order']);
+  },
+);
 
 test('a key with only adds and reads is a counter, if it starts as a number', () => {
   const steps: Step[] = [
@@ -38,4 +41,41 @@ test('a key with only adds and reads is a counter, if it starts as a number', ()
   ];
   expect(check('kv', steps, 0)).toMatchObject({ verdict: { kind: 'pass' }, perKey: [{ procedure: 'counter' }] });
   expect(check('kv', steps).verdict.kind).toBe('violation');
+});
+
+/** The search's work for a history that repeats these steps, and ends with a wrong one. */
+function workToRefute(model: string, round: (number: number) => Step[], wrong: readonly Step[], rounds: number) {
+  const { verdict, stats } = check(model, [...Array.from({ length: rounds }, (_, at) => round(at)).flat(), ...wrong]);
+  expect(verdict.kind).toBe('violation');
+  return stats.configurations;
+}
+
+test.for(['owner-mutex', 'fenced-mutex'])('%s is refuted without trying each timed-out acquire', (model) => {
+  const round = (token: number): Step[] => [
+    ['acquire', { owner: `b${token}` }, timeout],
+    ['acquire', { owner: 'a' }, { result: token }],
+    ['acquire', { owner: 'c' }, { result: false }],
+    ['release', { owner: 'a', token }, { result: true }],
+  ];
+  const wrong: Step[] = [
+    ['acquire', { owner: 'a' }, { result: 1000 }],
+    ['acquire', { owner: 'c' }, { result: 1001 }],
+  ];
+  expect(workToRefute(model, round, wrong, 300)).toBeLessThan(15 * workToRefute(model, round, wrong, 30));
+});
+
+test('kv is refuted without trying each timed-out write before each delete', () => {
+  const round = (value: number): Step[] => [
+    ['write', value, timeout],
+    ['write', -1 - value, timeout],
+    ['delete', null, { result: true }],
+  ];
+  const wrong: Step[] = [
+    ['write', 'old', {}],
+    ['write', 'new', {}],
+    ['read', null, { value: null }],
+  ];
+  const start: Step = ['delete', null, { result: false }];
+  const work = (rounds: number) => workToRefute('kv', (at) => (at === 0 ? [start] : round(at)), wrong, rounds);
+  expect(work(300)).toBeLessThan(15 * work(30));
 });
