@@ -17,6 +17,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['baseline', 'baseline.ts'],
   ['lockstep', 'lockstep.ts'],
   ['checkers', 'checkers/main.ts'],
+  ['models', 'models/main.ts'],
   ['compare', 'compare/main.ts'],
   ['transactions', 'checkers/transactions.ts'],
   ['watch', 'checkers/watch.ts'],
@@ -38,6 +39,7 @@ const benches: ReadonlyMap<string, string> = new Map([
 const onlyWhenNamed = [
   'audits',
   'baseline',
+  'models',
   'mutants',
   'compare',
   'crash-points',
@@ -48,7 +50,7 @@ const onlyWhenNamed = [
   'queue',
 ];
 const words = process.argv.slice(2);
-const hasOwnArguments = ['audits', 'baseline', 'compare'].includes(words[0]!) || words[1]?.startsWith('--');
+const hasOwnArguments = ['audits', 'baseline', 'compare', 'models'].includes(words[0]!) || words[1]?.startsWith('--');
 const wanted = hasOwnArguments ? words.slice(0, 1) : words.filter((word) => word !== 'small');
 const args = hasOwnArguments ? words.slice(1) : words.filter((word) => word === 'small');
 

@@ -8,7 +8,6 @@ import {
   Counter,
   GrowingSet,
   type Invocation,
-  Log,
   type Mix,
   Queue,
   type SharedObject,
@@ -17,7 +16,7 @@ import {
 /** A kind of history to generate. */
 export interface Workload {
   readonly name: string;
-  readonly object: 'cell' | 'log' | 'queue' | 'counter' | 'set';
+  readonly object: 'cell' | 'queue' | 'counter' | 'set';
   /** The model to check against. */
   readonly model: string;
   /** The initial value, if it differs from the model's. */
@@ -151,8 +150,6 @@ function objectOf({ object, mix, values }: Workload, random: Random): SharedObje
   switch (object) {
     case 'cell':
       return new Cell(random, mix ?? { read: 0.5, write: 0.5, cas: 0 }, values);
-    case 'log':
-      return new Log(random);
     case 'queue':
       return new Queue(random);
     case 'counter':

@@ -72,31 +72,6 @@ export class Cell implements SharedObject {
   }
 }
 
-/** A string to which clients append numbered words, as in the kv-append histories of Porcupine. */
-export class Log implements SharedObject {
-  private text = '';
-  private appended = 0;
-  private readonly random: Random;
-
-  constructor(random: Random) {
-    this.random = random;
-  }
-
-  ask(process: number): Invocation {
-    if (this.random.chance(0.5)) return { f: 'read', value: null };
-    return { f: 'append', value: `x ${process} ${this.appended++} y` };
-  }
-
-  apply({ f, value }: Invocation): Completion {
-    if (f === 'append') this.text += value as string;
-    return { value: f === 'read' ? this.text : value };
-  }
-
-  lie({ f }: Invocation, { value }: Completion): Completion | undefined {
-    return f === 'read' && value !== '' ? { value: (value as string).slice(0, -1) } : undefined;
-  }
-}
-
 /** A queue, first in first out. */
 export class Queue implements SharedObject {
   private readonly waiting: number[] = [];
