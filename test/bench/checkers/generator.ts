@@ -1,6 +1,6 @@
 import type { History } from '../../../checkers/history/history.ts';
 import { HistoryBuilder } from '../../../checkers/history/history-builder.ts';
-import type { HistoryEvent, Value } from '../../../checkers/history/operation.ts';
+import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { Random } from '../../checkers/linearizability/random.ts';
 import {
   Cell,
@@ -19,8 +19,6 @@ export interface Workload {
   readonly object: 'cell' | 'queue' | 'counter' | 'set';
   /** The model to check against. */
   readonly model: string;
-  /** The initial value, if it differs from the model's. */
-  readonly initial?: Value;
   readonly operations: number;
   readonly processes: number;
   /** Number of shared objects, one per key. Default: 1. */

@@ -45,7 +45,8 @@ export const kafka: StoreFactory = (load) => {
     return [{ f: 'send', value: [['send', key, element]] }, effect] as const;
   };
   const assign = (process: number): undefined => {
-    if (positions.get(process).size === 0) positions.set(process, new Map(keys.map((key) => [key, committed.get(key)])));
+    if (positions.get(process).size === 0)
+      positions.set(process, new Map(keys.map((key) => [key, committed.get(key)])));
   };
   const poll = (process: number) => {
     const polled: Record<string, number[][]> = {};

@@ -8,7 +8,10 @@ export const watches: StoreFactory = (load) => {
   type Watcher = (typeof watchers)[number];
   const put = () => {
     const [key, value] = [load.key(50), load.unique()];
-    return [{ f: 'put', key, value }, () => ({ result: feed.push({ position: feed.length + 1, key, value }) })] as const;
+    return [
+      { f: 'put', key, value },
+      () => ({ result: feed.push({ position: feed.length + 1, key, value }) }),
+    ] as const;
   };
   const take = (one: Watcher) => {
     const effect = () => {
