@@ -13,23 +13,12 @@ export interface Measurement {
   readonly answer: Readonly<Record<string, unknown>>;
 }
 
-/** Runs a command, and kills it after `timeoutMs`, if that is given. */
-export async function measure(
-  [program, ...args]: readonly string[],
-  variables = {},
-  timeoutMs = 0,
-): Promise<Measurement> {
+export async function measure([program, ...args]: readonly string[], variables = {}): Promise<Measurement> {
   // Node 20 reads extra certificates as it starts, which triples the time of a process that does nothing.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...variables };
   const cpuBeforeMs = childrenCpuMs();
   const startMs = performance.now();
-  const { status, stdout } = spawnSync(program!, args, {
-    env,
-    encoding: 'utf8',
-    maxBuffer: 2 ** 28,
-    timeout: timeoutMs,
-    killSignal: 'SIGKILL',
-  });
+  const { status, stdout } = spawnSync(program!, args, { env, encoding: 'utf8', maxBuffer: 2 ** 28 });
   const wallMs = performance.now() - startMs;
   await setImmediate(); // handles Ctrl-C
   return { wallMs, cpuMs: childrenCpuMs() - cpuBeforeMs, exitCode: status, stdout, answer: parseAnswer(stdout) };

@@ -8,7 +8,8 @@ export interface Check {
   readonly through: 'command' | 'library';
   readonly model: string;
   readonly file: string;
-  readonly limitMs: number;
+  /** Whole seconds of CPU time. A limit on wall time would depend on the load of the machine. */
+  readonly limitSeconds: number;
 }
 
 export interface Cost {
@@ -21,15 +22,16 @@ const atExit = join(import.meta.dirname, '../checkers/at-exit.js');
 const library = join(import.meta.dirname, 'library.js');
 
 /** Checks a file in a new process. */
-export async function costOf({ bundle, through, model, file, limitMs }: Check): Promise<Cost> {
+export async function costOf({ bundle, through, model, file, limitSeconds }: Check): Promise<Cost> {
   const usageFile = `${file}.usage`;
   writeFileSync(usageFile, 'NaN');
   const args =
     through === 'command'
-      ? [join(bundle, 'main.js'), 'check', file, '--model', model, '--json', '--time-limit', `${limitMs}ms`]
-      : [library, join(bundle, 'checkers.js'), model, file, String(limitMs)];
-  const command = [process.execPath, '--import', atExit, ...args];
-  const { answer, cpuMs } = await measure(command, { FAULTLINE_USAGE_FILE: usageFile }, 2 * limitMs);
+      ? [join(bundle, 'main.js'), 'check', file, '--model', model, '--json']
+      : [library, join(bundle, 'checkers.js'), model, file];
+  const limited = ['sh', '-c', `ulimit -t ${limitSeconds}; exec "$@"`, 'sh'];
+  const command = [...limited, process.execPath, '--import', atExit, ...args];
+  const { answer, cpuMs } = await measure(command, { FAULTLINE_USAGE_FILE: usageFile });
   const peakMiB = Number(readFileSync(usageFile, 'utf8')) / 1024;
   return { verdict: String(answer.verdict ?? 'no verdict'), cpuMs, peakMiB };
 }

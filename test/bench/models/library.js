@@ -1,15 +1,15 @@
 /**
- * `node library.js CHECKERS MODEL FILE LIMIT_MS`: checks a file with the library at the path `CHECKERS`, and prints the
+ * `node library.js CHECKERS MODEL FILE`: checks a file with the library at the path `CHECKERS`, and prints the
  * verdict. In TypeScript, it would add the time and memory of Node's type stripper.
  */
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 
-const [checkers, model, file, limitMs] = process.argv.slice(2);
+const [checkers, model, file] = process.argv.slice(2);
 const library = await import(pathToFileURL(checkers).href);
 
 const checker = checkerOf(model);
-const limits = { timeMs: Number(limitMs), memoryBytes: 2 ** 32, now: () => performance.now() };
+const limits = { timeMs: 60_000, memoryBytes: 2 ** 32, now: () => performance.now() };
 const verdict = checker?.check(library.readHistory(readFileSync(file)).history, limits).verdict.kind;
 console.log(JSON.stringify({ verdict: verdict ?? 'not exported' }));
 

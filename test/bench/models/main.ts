@@ -18,7 +18,7 @@ const { values, positionals: names } = parseArgs({
   allowPositionals: true,
   options: { checkout: { type: 'string', default: root }, limit: { type: 'string', default: '8' } },
 });
-const limitMs = 1000 * Number(values.limit);
+const limitSeconds = Math.ceil(Number(values.limit));
 const bundle = (await currentBundle(realpathSync(values.checkout))) ?? fail(`cannot bundle ${values.checkout}`);
 const chosen = (names.length > 0 ? names : catalogue).flatMap(subjectsNamed);
 
@@ -71,7 +71,7 @@ async function measureVariations({ name: subject, model, store }: Subject): Prom
       hasKeys = generated.hasKeys;
       written = shape;
     }
-    const cost = await costOf({ bundle, through, model, file, limitMs });
+    const cost = await costOf({ bundle, through, model, file, limitSeconds });
     if (cost.verdict === 'not exported') continue;
     costs.set(name, cost);
     const expected = shape.violation ? 'violation' : 'pass';

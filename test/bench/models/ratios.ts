@@ -53,8 +53,10 @@ const isDecided = ({ verdict }: Cost): boolean => verdict === 'pass' || verdict 
 /** The ratios between the costs of one subject, by variation. There is no ratio to a check without a verdict. */
 export const ratiosOf = (costs: ReadonlyMap<string, Cost>): Ratio[] =>
   comparisons.flatMap(({ dimension, of, to, goal }) => {
-    const [cost, reference] = [costs.get(of), costs.get(to)];
+    const cost = costs.get(of);
+    const reference = costs.get(to);
     if (cost === undefined || reference === undefined || !isDecided(reference)) return [];
-    const [cpu, memory] = [cost.cpuMs / reference.cpuMs, cost.peakMiB / reference.peakMiB];
+    const cpu = cost.cpuMs / reference.cpuMs;
+    const memory = cost.peakMiB / reference.peakMiB;
     return { dimension, goal, cpu, memory, isLowerBound: !isDecided(cost) };
   });

@@ -7,7 +7,8 @@ export const watches: StoreFactory = (load) => {
   const watchers = [0, 1, 2].map((watcher) => ({ watcher, position: 0, isWaiting: false }));
   type Watcher = (typeof watchers)[number];
   const put = () => {
-    const [key, value] = [load.key(50), load.unique()];
+    const key = load.key(50);
+    const value = load.unique();
     return [
       { f: 'put', key, value },
       () => ({ result: feed.push({ position: feed.length + 1, key, value }) }),
