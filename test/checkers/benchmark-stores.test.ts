@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Checker } from '../../../checkers/checker.ts';
-import { standalone } from '../../../checkers/framework/property.ts';
-import { isolated, linearizable } from '../../../checkers/index.ts';
-import { properties } from '../../../checkers/properties/catalogue.ts';
-import { transactionModels } from '../../../checkers/transactions/model.ts';
-import { checkEvents } from '../../checkers/properties/check-helpers.ts';
-import { generate } from './load.ts';
-import { catalogue, subjects } from './subjects.ts';
+import type { Checker } from '../../checkers/checker.ts';
+import { standalone } from '../../checkers/framework/property.ts';
+import { isolated, linearizable } from '../../checkers/index.ts';
+import { properties } from '../../checkers/properties/catalogue.ts';
+import { transactionModels } from '../../checkers/transactions/model.ts';
+import { generate } from '../bench/models/load.ts';
+import { catalogue, subjects } from '../bench/models/subjects.ts';
+import { checkEvents } from './properties/check-helpers.ts';
 
 function checkerOf(model: string): Checker {
   const transactional = transactionModels.find((name) => name === model);
