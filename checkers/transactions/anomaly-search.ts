@@ -22,16 +22,20 @@ export interface TransactionOptions {
   readonly checkpoint?: () => void;
 }
 
-export interface SearchOptions extends TransactionOptions {
-  /** An earlier search of this history has reported its cycles, which do not depend on the level. */
-  readonly areCyclesKnown?: boolean;
-}
-
 /** The shared state of a search for anomalies. */
-export interface AnomalySearch extends SearchOptions {
-  readonly isolation: Isolation;
+export interface AnomalySearch extends Pick<TransactionOptions, 'initial'> {
   readonly checkpoint: () => void;
   readonly micro: MicroOperations;
   readonly dependencies: Dependencies;
   readonly findings: AnomalyCollector;
 }
+
+/** A search for the anomalies that depend on the level. It starts after the cycles are known. */
+export interface LevelSearch extends AnomalySearch {
+  readonly isolation: Isolation;
+  /** Whether an anomaly will be shown, so that a small example is worth finding. */
+  readonly needsExample: boolean;
+}
+
+/** Adds the anomalies of one level to the findings. May be called for any number of levels. */
+export type LevelSearcher = (search: LevelSearch) => void;

@@ -8,7 +8,7 @@ import { anomalyAsData } from './findings.ts';
 import { type Isolation, type IsolationName, isolationNamed } from './isolation.ts';
 import type { TransactionModel } from './model.ts';
 import { strongestLevels } from './strongest.ts';
-import { checkTransactions, type TransactionResult } from './transactions.ts';
+import { analyseTransactions, type TransactionResult } from './transactions.ts';
 
 /** A checker that exposes its options, for callers that need the full result of `checkTransactions`. */
 export interface IsolationChecker extends Checker {
@@ -58,9 +58,9 @@ export function isolated(
         throw new LimitReached((error as Error).message, { cause: error }); // anomalies found so far still count
       }
     };
-    const options = { ...initially, isolation, checkpoint };
-    const result = checkTransactions(model, history, options);
-    const strongest = strongestLevels(model, history, options, result);
+    const analysis = analyseTransactions(model, history, { ...initially, isolation, checkpoint });
+    const { result } = analysis;
+    const strongest = strongestLevels(analysis);
     return { verdict: result.verdict, details: isolationDetails({ ...result, isolation, strongest }, history) };
   });
   return { ...checker, isolates: { ...initially, model, isolation } };

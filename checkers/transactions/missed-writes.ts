@@ -1,5 +1,5 @@
 import { ABSENT, OK } from '../history/history.ts';
-import type { AnomalySearch } from './anomaly-search.ts';
+import type { LevelSearch } from './anomaly-search.ts';
 import { CAUSAL, CausalOrder, countBelow, type Edge, shortestPath, untimedGraph } from './causal-order.ts';
 import { components } from './components.ts';
 import { type DependencyExplainer, describeTiming } from './explain.ts';
@@ -31,7 +31,7 @@ const maxItems = 6;
  * a commit order exists if and only if these edges form no cycle with the known ones (Biswas, Enea 2019).
  */
 export function findMissedWrite(
-  search: AnomalySearch,
+  search: LevelSearch,
   dependencies: Graph,
   explainDependency: DependencyExplainer,
   sourceOf: SourceOf,
@@ -99,7 +99,7 @@ function knownEdges(graph: Graph): EdgeList {
 }
 
 /** Monotonic atomic view: the transactions from which earlier reads of the same transaction have read. */
-function* alreadyRead({ micro, checkpoint }: AnomalySearch, sourceOf: SourceOf): Generator<Visible> {
+function* alreadyRead({ micro, checkpoint }: LevelSearch, sourceOf: SourceOf): Generator<Visible> {
   const writes = new LastAppends(micro);
   for (let op = 0; op < micro.history.length; op++) {
     const observed = new Set<number>();
@@ -115,7 +115,7 @@ function* alreadyRead({ micro, checkpoint }: AnomalySearch, sourceOf: SourceOf):
 
 /** Causal consistency: for each session, the last writer of the key among the causal predecessors of the reader. */
 function* causallyVisible(
-  { micro, dependencies, checkpoint }: AnomalySearch,
+  { micro, dependencies, checkpoint }: LevelSearch,
   graph: Graph,
   sourceOf: SourceOf,
 ): Generator<Visible> {
@@ -142,9 +142,15 @@ function* causallyVisible(
   for (const [row, reader] of micro.op.entries()) {
     const source = sourceOf(row);
     if (source === ABSENT) continue;
-    for (const [session, ops] of writers[micro.key[row]!]!) {
+    const byChain = writers[micro.key[row]!]!;
+    const clock = order.clocks[reader]!;
+    // A writer that precedes the source forces nothing, so only the sessions with later transactions matter.
+    const sessions = source === INITIAL ? byChain.keys() : clock.aheadOf(order.clocks[micro.op[source]!]!);
+    for (const session of sessions) {
       step();
-      const limit = session === chain[reader] ? reader : order.clocks[reader]!.get(session) + 1;
+      const ops = byChain.get(session);
+      if (ops === undefined) continue;
+      const limit = session === chain[reader] ? reader : clock.get(session) + 1;
       const writer = ops[countBelow(ops, limit) - 1];
       if (writer !== undefined && (source === INITIAL || !order.precedes(writer, micro.op[source]!)))
         yield [writer, row];

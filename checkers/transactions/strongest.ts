@@ -1,45 +1,34 @@
-import type { History } from '../history/history.ts';
 import { LimitReached } from '../linearizability/limits.ts';
-import type { TransactionOptions } from './anomaly-search.ts';
-import { forbids, type Isolation, implies, isolationNamed, isolations } from './isolation.ts';
-import type { TransactionModel } from './model.ts';
-import { searchAnomalies, type TransactionResult } from './transactions.ts';
-
-/** Checks of other levels are only informational, so each gets a budget proportional to the size of the history. */
-const maxCheckpoints = (history: History): number => 2000 + history.length / 10;
+import { type Isolation, implies, isolations } from './isolation.ts';
+import type { TransactionAnalysis } from './transactions.ts';
 
 /**
- * The strongest levels that a history satisfies; several if they are incomparable. `result` is the result of checking
- * with `options`.
+ * Checks of other levels only inform, so their budget is small. Each level gets enough checkpoints for a history that
+ * satisfies it easily. Levels that need more draw on one shared reserve.
+ */
+const checkpointsPerLevel = (transactions: number): number => 50 + transactions / 50;
+const reservedCheckpoints = 1000;
+
+/** Without predicates, these equal serializable and parallel snapshot isolation, which are checked first. */
+const duplicates: readonly Isolation[] = ['repeatable-read', 'consistent-view'];
+
+/**
+ * The strongest levels that a history is proven to satisfy; several if they are incomparable.
  *
  * Some anomalies are searched only for the level being checked, so a level that is not ruled out is checked before it
  * is reported. A level that cannot be decided within the budget is skipped in favour of weaker ones.
  */
-export function strongestLevels(
-  model: TransactionModel,
-  history: History,
-  options: TransactionOptions,
-  result: TransactionResult,
-): Isolation[] {
-  if (result.skipped !== undefined) return [];
-  const satisfied = result.verdict.kind === 'pass' ? [isolationNamed(options.isolation ?? 'strict-serializable')] : [];
-  const anomalies = result.anomalies.map(({ anomaly }) => anomaly);
-  const areCyclesKnown = result.verdict.kind === 'pass' && anomalies.length > 0;
+export function strongestLevels({ isolation, result, length, proves }: TransactionAnalysis): Isolation[] {
+  const satisfied = result.verdict.kind === 'pass' ? [isolation] : [];
+  let reserve = reservedCheckpoints;
   // `isolations` lists every level after those that it implies.
-  for (const isolation of isolations.toReversed()) {
-    if (
-      satisfied.some((level) => implies(level, isolation)) ||
-      anomalies.some((anomaly) => forbids(isolation, anomaly))
-    )
-      continue;
-    let remaining = maxCheckpoints(history);
-    const checkpoint = (): void => {
-      options.checkpoint?.();
-      if (remaining-- < 0) throw new LimitReached('too much work');
+  for (const level of isolations.toReversed()) {
+    if (duplicates.includes(level) || satisfied.some((stronger) => implies(stronger, level))) continue;
+    let own = checkpointsPerLevel(length);
+    const step = (): void => {
+      if (own-- <= 0 && reserve-- <= 0) throw new LimitReached('too much work');
     };
-    const other = searchAnomalies(model, history, { ...options, isolation, checkpoint, areCyclesKnown });
-    if (other.verdict.kind === 'pass') satisfied.push(isolation);
-    else anomalies.push(...other.anomalies.map(({ anomaly }) => anomaly));
+    if (proves(level, step)) satisfied.push(level);
   }
   return satisfied.filter((level) => !satisfied.some((other) => other !== level && implies(other, level)));
 }

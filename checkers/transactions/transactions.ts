@@ -3,7 +3,7 @@ import { withRefusalsFailed } from '../framework/results.ts';
 import { ABSENT, type History, OK } from '../history/history.ts';
 import { LimitReached } from '../linearizability/limits.ts';
 import { pass, undecided, type Verdict, violation } from '../verdict.ts';
-import type { AnomalySearch, SearchOptions, TransactionOptions } from './anomaly-search.ts';
+import type { AnomalySearch, LevelSearcher, TransactionOptions } from './anomaly-search.ts';
 import { findCycles } from './cycles.ts';
 import { Dependencies } from './dependencies.ts';
 import { type DependencyExplainer, describeCycle, reasonsOf } from './explain.ts';
@@ -46,6 +46,19 @@ export interface TransactionResult {
   readonly skipped?: string;
 }
 
+/** The result for one level, and the means to check others without inferring the dependencies again. */
+export interface TransactionAnalysis {
+  readonly isolation: Isolation;
+  readonly result: TransactionResult;
+  /** The number of transactions. */
+  readonly length: number;
+  /**
+   * True if the history is proven to satisfy the level. False if it violates the level or is undecided, as when `step`
+   * throws `LimitReached`. `step` is called at each checkpoint.
+   */
+  readonly proves: (level: Isolation, step: () => void) => boolean;
+}
+
 /**
  * Decides whether a history of transactions satisfies an isolation level.
  *
@@ -81,8 +94,7 @@ export function checkTransactions(
   history: History,
   options: TransactionOptions = {},
 ): TransactionResult {
-  checkArguments(model, options);
-  return searchAnomalies(model, history, options);
+  return analyseTransactions(model, history, options).result;
 }
 
 /** @throws TypeError */
@@ -99,25 +111,61 @@ function checkArguments(model: TransactionModel, options: TransactionOptions): v
   });
 }
 
-export function searchAnomalies(model: TransactionModel, recorded: History, options: SearchOptions): TransactionResult {
+/** Like `checkTransactions`, but keeps what a check of other levels needs. */
+export function analyseTransactions(
+  model: TransactionModel,
+  recorded: History,
+  options: TransactionOptions,
+): TransactionAnalysis {
+  checkArguments(model, options);
   const history = withRefusalsFailed(recorded, transactionNames);
   const { checkpoint = () => {} } = options;
   const isolation = isolationNamed(options.isolation ?? 'strict-serializable');
   const findings = new AnomalyCollector();
   const micro = new MicroOperations(history, model === 'list-append' ? listAppend : rwRegister);
-  let unfinished: string | undefined;
-  try {
+  const search = { ...options, micro, findings, checkpoint, dependencies: new Dependencies(history) };
+  let searchLevel: LevelSearcher | undefined;
+  const unfinished = whyUnfinished(() => {
     checkpoint();
     omitReadsAfterUnknownWrites(micro, findings);
     omitAmbiguousKeys(micro, options.initial);
     skipLookalikeKeys(micro);
-    const search = { ...options, micro, findings, isolation, checkpoint, dependencies: new Dependencies(history) };
-    if (model === 'list-append') searchLists(search);
-    else searchRegisters(search, (because) => searchCycles(search, because));
+    searchLevel =
+      model === 'list-append'
+        ? searchLists(search)
+        : searchRegisters(search, (because) => searchCycles(search, because));
+    searchLevel({ ...search, isolation, needsExample: true });
+  });
+  const proves = (level: Isolation, step: () => void): boolean => {
+    const searchOther = searchLevel;
+    const isRuledOut = (): boolean => findings.has((anomaly) => forbids(level, anomaly));
+    if (searchOther === undefined || isRuledOut() || verdictOf(micro, level).kind !== 'pass') return false;
+    const counting = (): void => {
+      checkpoint();
+      step();
+    };
+    const other = { ...search, isolation: level, checkpoint: counting, needsExample: false };
+    return whyUnfinished(() => searchOther(other)) === undefined && !isRuledOut();
+  };
+  return { isolation, result: resultOf(search, isolation, unfinished), length: history.length, proves };
+}
+
+/** Runs the search, and returns the limit that ended it, if any. */
+function whyUnfinished(search: () => void): string | undefined {
+  try {
+    search();
+    return undefined;
   } catch (error) {
     if (!(error instanceof LimitReached)) throw error;
-    unfinished = error.why;
+    return error.why;
   }
+}
+
+function resultOf(
+  { micro, findings }: AnomalySearch,
+  isolation: Isolation,
+  unfinished: string | undefined,
+): TransactionResult {
   const anomalies = findings.reports(micro).sort((a, b) => severityRank(a) - severityRank(b));
   const violated = weakestViolated(anomalies.map(({ anomaly }) => anomaly));
   const forbidden = anomalies.filter(({ anomaly }) => forbids(isolation, anomaly));
@@ -127,22 +175,24 @@ export function searchAnomalies(model: TransactionModel, recorded: History, opti
   return { verdict, ...(shown === undefined ? {} : { shown }), anomalies, violated, keys: micro.keyCount, ...skipped };
 }
 
-function searchLists(search: AnomalySearch): void {
+function searchLists(search: AnomalySearch): LevelSearcher {
   const { micro, dependencies, findings, checkpoint } = search;
   const lists = new ListAnalysis(micro, dependencies, findings);
   const explain = listDependencyExplainer(micro, lists);
   checkpoint();
   const graph = searchCycles(search, explain);
-  if (!findings.has()) return;
+  if (!findings.has()) return () => {};
   checkpoint();
   // A fractured read implies a cycle of data dependencies.
   const isRuledOut = (level: Isolation): boolean => findings.has((anomaly) => forbids(level, anomaly));
   if (isRuledOut('repeatable-read') && !isRuledOut('read-atomic')) findFracturedReads(lists);
-  findConflicts(search, graph, lists, explain);
-  findMissedWrite(search, graph, explain, (row) => {
-    if (lists.seen[row] === ABSENT) return ABSENT;
-    return lists.source[row] === ABSENT ? INITIAL : lists.source[row]!;
-  });
+  return (level) => {
+    findConflicts(level, graph, lists, explain);
+    findMissedWrite(level, graph, explain, (row) => {
+      if (lists.seen[row] === ABSENT) return ABSENT;
+      return lists.source[row] === ABSENT ? INITIAL : lists.source[row]!;
+    });
+  };
 }
 
 /** Returns the graph of all dependencies. */
@@ -161,8 +211,8 @@ function searchCycles(
 function verdictOf(
   { history, kind, value, skipped }: MicroOperations,
   isolation: Isolation,
-  shown: AnomalyReport | undefined,
-  unfinished: string | undefined,
+  shown?: AnomalyReport,
+  unfinished?: string,
 ): Verdict {
   if (shown !== undefined) {
     const indexes = shown.operations.map((op) => history.index(op)).sort((a, b) => a - b);

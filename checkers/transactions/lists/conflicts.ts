@@ -1,4 +1,4 @@
-import type { AnomalySearch } from '../anomaly-search.ts';
+import type { LevelSearch } from '../anomaly-search.ts';
 import type { FoundCycle } from '../cycles.ts';
 import { type DependencyExplainer, describeCycle, reasonsOf } from '../explain.ts';
 import type { TransactionLabeler } from '../findings.ts';
@@ -25,7 +25,7 @@ const maxStepsForOtherLevels = 1_000_000;
  * snapshot isolation is always tested, so that the result can report whether it is ruled out.
  */
 export function findConflicts(
-  search: AnomalySearch,
+  search: LevelSearch,
   graph: Graph,
   lists: ListAnalysis,
   explain: DependencyExplainer,

@@ -2,9 +2,10 @@ import type { History } from '../../history/history.ts';
 import { minimised } from '../../linearizability/explain/delta.ts';
 import { LimitReached } from '../../linearizability/limits.ts';
 import { atOnce } from '../../linearizability/turns.ts';
+import type { LevelSearch } from '../anomaly-search.ts';
 import { describeTiming, precedesInProcess } from '../explain.ts';
-import type { AnomalyCollector, TransactionLabeler } from '../findings.ts';
-import { type Anomaly, type CycleForm, cycleForms, forbids, type Isolation } from '../isolation.ts';
+import type { TransactionLabeler } from '../findings.ts';
+import { type Anomaly, type CycleForm, cycleForms, forbids } from '../isolation.ts';
 import type { MicroOperations } from '../micro-operations.ts';
 import { isLastWrite, type ReadSources } from './accesses.ts';
 import { EXTERNAL_READ } from './classify-reads.ts';
@@ -118,21 +119,25 @@ const windowSizes = [32, 512, 8192];
 
 /**
  * Checks that the transactions have an order of the kind that the level requires, when no other anomaly rules the level
- * out. If they do not, reports a minimal subset without one, under the weakest level that it violates.
+ * out. If they do not, the example is a minimal subset without one, reported under the weakest level that it violates.
  *
  * @throws LimitReached from `checkpoint`, if the search has not reached a result
  */
 export function findNoOrder(
+  { isolation, findings, checkpoint, needsExample }: LevelSearch,
   sources: ReadSources & { readonly micro: MicroOperations },
   transactions: Int32Array,
-  isolation: Isolation,
-  findings: AnomalyCollector,
-  checkpoint: () => void,
 ): void {
   const applicable = requirementsOf(sources.micro.history).filter(({ anomaly }) => forbids(isolation, anomaly));
   let requirement = applicable.at(-1);
   if (requirement === undefined) return;
   const all = { sources, transactions };
+  const report = (core: Int32Array, violated: OrderRequirement): void =>
+    findings.add(violated.anomaly, (name) => describe(sources, core, violated, name));
+  if (!needsExample) {
+    if (!hasOrder(all, requirement, checkpoint)) report(transactions, requirement);
+    return;
+  }
   const known = quickSearch(all, requirement, checkpoint);
   if (known === true) return;
   const near = findUnorderedWindow(all, requirement, checkpoint);
@@ -158,8 +163,7 @@ export function findNoOrder(
   } catch (error) {
     if (!(error instanceof LimitReached)) throw error; // report the subset unminimized
   }
-  const violated = requirement;
-  findings.add(violated.anomaly, (name) => describe(sources, core, violated, name));
+  report(core, requirement);
 }
 
 /** Finds a window of consecutive transactions that has no order, if a quick search can show that. */

@@ -1,4 +1,4 @@
-import type { AnomalySearch } from '../anomaly-search.ts';
+import type { AnomalySearch, LevelSearcher } from '../anomaly-search.ts';
 import type { DependencyExplainer } from '../explain.ts';
 import type { Graph } from '../graph.ts';
 import { forbids } from '../isolation.ts';
@@ -12,18 +12,22 @@ import { RegisterAnalysis } from './registers.ts';
  * Registers do not reveal their version order. Finding an order that explains every read settles the check. Otherwise,
  * cycles are searched first, because a cycle is a better explanation than the absence of an order.
  */
-export function searchRegisters(search: AnomalySearch, searchCycles: (because: DependencyExplainer) => Graph): void {
-  const { micro, dependencies, findings, isolation, checkpoint, areCyclesKnown } = search;
+export function searchRegisters(
+  search: AnomalySearch,
+  searchCycles: (because: DependencyExplainer) => Graph,
+): LevelSearcher {
+  const { micro, dependencies, findings, checkpoint } = search;
   const registers = new RegisterAnalysis(micro, dependencies, findings, search.initial);
   const committed = dependencies.committed();
-  if (!areCyclesKnown) findFinalWriteCycle(registers, findings, checkpoint);
+  findFinalWriteCycle(registers, findings, checkpoint);
   checkpoint();
-  if (!areCyclesKnown && !findings.has() && isQuicklyOrdered(registers, committed, checkpoint)) return;
+  if (!findings.has() && isQuicklyOrdered(registers, committed, checkpoint)) return () => {};
   registers.findDependencies();
   checkpoint();
   const explain = registerDependencyExplainer(micro, registers);
-  const graph = areCyclesKnown ? dependencies.graph() : searchCycles(explain);
-  if (!findings.has((anomaly) => forbids(isolation, anomaly)))
-    findNoOrder(registers, committed, isolation, findings, checkpoint);
-  findMissedWrite(search, graph, explain, (row) => registers.source[row]!);
+  const graph = searchCycles(explain);
+  return (level) => {
+    if (!findings.has((anomaly) => forbids(level.isolation, anomaly))) findNoOrder(level, registers, committed);
+    findMissedWrite(level, graph, explain, (row) => registers.source[row]!);
+  };
 }

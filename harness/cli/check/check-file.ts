@@ -145,15 +145,16 @@ async function isolated(
   history: History,
   budget: Budget,
 ): Promise<PropertyResult> {
-  const { checkTransactions } = await import('../../../checkers/transactions/transactions.ts');
+  const { analyseTransactions } = await import('../../../checkers/transactions/transactions.ts');
   const { model, ...isolationOptions } = checker.isolates;
   const { strongestLevels } = await import('../../../checkers/transactions/strongest.ts');
   const options = { ...isolationOptions, checkpoint: budget.checkpoint };
-  const checking = budget.within(() => checkTransactions(model, history, options));
+  const checking = budget.within(() => analyseTransactions(model, history, options));
   const common = { checker: checker.name, procedure: 'dependencies', perKey: [] };
   if (!checking.done) return { ...common, verdict: undecided(checking.why) };
-  const { result } = checking;
-  const levels = budget.within(() => strongestLevels(model, history, options, result));
+  const analysis = checking.result;
+  const { result } = analysis;
+  const levels = budget.within(() => strongestLevels(analysis));
   const strongest = levels.done ? levels.result : result.verdict.kind === 'pass' ? [isolationOptions.isolation] : [];
   return {
     ...common,
