@@ -45,6 +45,12 @@ const maxStates = 8;
 export const maxPending = 100;
 /** The largest part for which a linearization of the prefix is searched for. */
 const maxOpsForPrefix = 200_000;
+/**
+ * The budget for replaying that linearization, as the sum of the sizes of its states. A step copies the state, so the
+ * replay of a growing queue or set takes quadratic time. Measuring a state is slow too, so it is done at intervals.
+ */
+const maxReplayedCharacters = 200_000_000;
+const stepsPerMeasurement = 256;
 
 /**
  * Finds the dead end of a subproblem that its final return makes illegal. Returns `undefined` if the decider's budget
@@ -131,14 +137,18 @@ function classifiedOpen(subproblem: Subproblem): Classified | undefined {
 }
 
 /**
- * The state after applying `order`. Empty if the model rejects a step, which means that it breaks a law of its kind.
+ * The state after applying `order`. Empty if the budget runs out, or if the model rejects a step, which means that it
+ * breaks a law of its kind.
  */
 function statesAfter(subproblem: Subproblem, order: readonly number[]): unknown[] {
   const known = classified(subproblem, exhaustive);
   if (known === undefined) return [];
   const classOf = new Map(Array.from(subproblem.part.ops, (op, own) => [op, known.classOf[own]!]));
   let state = subproblem.initial;
-  for (const op of order) {
+  let characters = 0;
+  for (const [at, op] of order.entries()) {
+    if (at % stepsPerMeasurement === 0) characters += stepsPerMeasurement * String(subproblem.model.key(state)).length;
+    if (characters > maxReplayedCharacters) return [];
     const opClass = classOf.get(op)!;
     const step = subproblem.model.step(state, known.inputs[opClass], known.seen[opClass]);
     if (!step.legal) return [];

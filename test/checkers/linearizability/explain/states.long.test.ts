@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { checkLinearizability } from '../../../../checkers/linearizability/linearizability.ts';
 import { models } from '../../../../checkers/models/models.ts';
 import { sweep } from '../../sweep.ts';
@@ -40,4 +40,26 @@ test('an indeterminate write before the prefix remains possible', () => {
     { f: 'read', output: 8, outcome: 'ok', invokedAt: 1, returnedAt: 2 },
   ];
   expect(statesOf(calls)).toEqual(['7', 'null']);
+});
+
+test('a long backlog is not replayed to the end for an example of its state', () => {
+  const queue = models.get('fifo-queue')!;
+  const length = 40_000;
+  const calls = Array.from({ length }, (_, at): Call => {
+    return { f: 'enqueue', input: at, outcome: 'ok', invokedAt: 2 * at, returnedAt: 2 * at + 1 };
+  });
+  calls.push({ f: 'dequeue', output: 5, outcome: 'ok', invokedAt: 2 * length, returnedAt: 2 * length + 1 });
+  const { step } = queue;
+  let steps = 0;
+  // A spy would keep every state in memory.
+  queue.step = (state, input, seen) => {
+    steps++;
+    return step(state, input, seen);
+  };
+  onTestFinished(() => {
+    queue.step = step;
+  });
+  expect(checkLinearizability(queue, record(calls)).verdict.kind).toBe('violation');
+  expect(steps).toBeGreaterThan(1000);
+  expect(steps).toBeLessThan(length / 2);
 });
