@@ -20,9 +20,9 @@ import { Interrupted } from './parallel/guard.ts';
 import { type ModelSource, sourceOf } from './parallel/model-source.ts';
 import { heapFull, monotonicMs, residentBytes, spareCores } from './parallel/runtime.ts';
 import { TimeSlicer } from './parallel/time-slicer.ts';
-import { WorkerPool } from './parallel/worker-pool.ts';
+import type { WorkerPool } from './parallel/worker-pool.ts';
 import { guardModel, ModelFailure } from './user-model/guarded-model.ts';
-import { findLawViolation } from './user-model/laws.ts';
+import type { findLawViolation } from './user-model/laws.ts';
 
 /** Options and resource limits of a check. */
 export interface CheckOptions extends Omit<LinearizabilityOptions, 'now' | 'memoryUsed' | 'heapFull'> {
@@ -110,9 +110,10 @@ export async function check(by: CustomModel, history: History, options: CheckOpt
   const deadlineMs = startedMs + (options.timeLimitMs ?? Number.POSITIVE_INFINITY);
   const isBuiltIn = models.get(model.name) === model;
   const trusted = isBuiltIn && history.length <= maxUnguardedLength;
+  const checkLaws = isBuiltIn ? undefined : (await import('./user-model/laws.ts')).findLawViolation;
   const pace = new TimeSlicer({ deadlineMs, onSigint: options.onSigint, trusted });
   try {
-    const begun = pace.once(() => prepare(isBuiltIn ? model : guardModel(model), isBuiltIn, history, options));
+    const begun = pace.once(() => prepare(isBuiltIn ? model : guardModel(model), history, options, checkLaws));
     if ('why' in begun) return withStats(refusedResult(begun), startedMs, 0);
     const result = await decide(begun, pace, { model, options, startedMs, deadlineMs });
     const second = secondReadingOf(history, result, by, options);
@@ -129,10 +130,14 @@ export async function check(by: CustomModel, history: History, options: CheckOpt
 }
 
 /** Prepares the check. A custom model is first validated against the operations of the history. */
-function prepare(model: AnyModel, isBuiltIn: boolean, history: History, options: CheckOptions): RunningCheck | Refusal {
+function prepare(
+  model: AnyModel,
+  history: History,
+  options: CheckOptions,
+  checkLaws?: typeof findLawViolation,
+): RunningCheck | Refusal {
   const begun = startCheck(model, history, withResourceProbes(options));
-  const broken =
-    isBuiltIn || 'why' in begun ? undefined : findLawViolation(model, history, options.failedCas ?? 'ignore');
+  const broken = 'why' in begun ? undefined : checkLaws?.(model, history, options.failedCas ?? 'ignore');
   return broken === undefined ? begun : refused(broken);
 }
 
@@ -166,7 +171,7 @@ async function decideWithWorkers(begun: RunningCheck, pace: TimeSlicer, help: On
   const work = decideParts(begun);
   while (pace.runSlice(work).done !== true) {
     await pace.yieldToEventLoop();
-    help.startIfWorthwhile();
+    await help.startIfWorthwhile();
   }
   await help.settle();
 }
@@ -191,12 +196,13 @@ class OnDemandWorkers {
   }
 
   /** Starts the workers if they are worthwhile by now. Call this between time slices. */
-  startIfWorthwhile(): void {
+  async startIfWorthwhile(): Promise<void> {
     const { attempts, shared } = this.begun;
     const { startedMs, deadlineMs, options } = this.call;
     if (this.helpers !== undefined || this.source === undefined || this.workers < 1 || !shared.searching) return;
     const late = monotonicMs() - startedMs >= (options.helpAfterMs ?? defaultHelpAfterMs);
     if (!late || attempts.filter(({ open, portable }) => open && portable).length < 2) return;
+    const { WorkerPool } = await import('./parallel/worker-pool.ts');
     this.helpers = new WorkerPool(this.begun, {
       model: this.source,
       workers: this.workers,

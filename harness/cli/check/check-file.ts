@@ -9,7 +9,6 @@ import { otherReadingOf } from '../../../checkers/linearizability/readings/readi
 import { models } from '../../../checkers/models/models.ts';
 import { heapFull, monotonicMs, residentBytes } from '../../../checkers/parallel/runtime.ts';
 import { guardModel } from '../../../checkers/user-model/guarded-model.ts';
-import { findLawViolation } from '../../../checkers/user-model/laws.ts';
 import { graver, pass, undecided, type Verdict } from '../../../checkers/verdict.ts';
 import { Budget, type FileLimits } from './budget.ts';
 import type { PropertyCheck } from './property-check.ts';
@@ -222,6 +221,7 @@ async function sequential(
   budget: Budget,
 ): Promise<PropertyResult> {
   const { checkSequential } = await import('../../../checkers/sequential/sequential.ts');
+  const { findLawViolation } = await import('../../../checkers/user-model/laws.ts');
   const { memoryBytes, signal } = budget.limits;
   const limits = {
     now: monotonicMs,

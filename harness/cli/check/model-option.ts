@@ -4,7 +4,6 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { AnyModel } from '../../../checkers/models/model.ts';
 import { models } from '../../../checkers/models/models.ts';
-import { loadModel } from '../../../checkers/user-model/load.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 import { logToStderr } from '../command.ts';
 
@@ -31,6 +30,7 @@ export async function resolveModel(given: string, others: readonly string[]): Pr
   if (!isUtf8(readFileSync(path)))
     throw new UsageError(`--model: ${given}: Node loads only UTF-8 modules; save it as UTF-8`);
   const url = pathToFileURL(path).href;
+  const { loadModel } = await import('../../../checkers/user-model/load.ts');
   const loaded = await loadModel(url, (message) => logToStderr(`${given}: warning: ${message}`));
   if (loaded.kind === 'refused') throw new UsageError(`--model: ${given}: ${oneLine(loaded.why)}`);
   return { model: loaded.model, url };

@@ -39,7 +39,7 @@ test('a check of four lines loads few files, little code and no slow built-in mo
   const files = loaded.filter((url) => url.startsWith('file:')).map((url) => fileURLToPath(url));
   expect(files).toContain(join(bundle, 'main.js'));
   expect(files.length, files.join('\n')).toBeLessThanOrEqual(15);
-  expect(files.reduce((bytes, file) => bytes + readFileSync(file).length, 0)).toBeLessThan(1_120_000);
+  expect(files.reduce((bytes, file) => bytes + readFileSync(file).length, 0)).toBeLessThan(1_100_000);
   expect(loaded.filter((url) => /^node:(crypto|zlib|child_process|https?)$/.test(url))).toEqual([]);
 });
 
