@@ -1,4 +1,5 @@
 import type { History } from './history/history.ts';
+import { inEveryReading } from './readings/every-reading.ts';
 import type { Traits } from './traits.ts';
 import { undecided, type Verdict } from './verdict.ts';
 
@@ -58,7 +59,8 @@ export interface Finding {
 }
 
 /**
- * Runs several checkers on one history. If one throws, its verdict is `undecided` and the others still run.
+ * Runs several checkers on one history. If one throws, its verdict is `undecided` and the others still run. A violation
+ * that a misread response could explain is `undecided` too.
  *
  * @example
  * import { judge, linearizable, readHistory, setFull } from 'faultline/checkers';
@@ -80,7 +82,9 @@ export interface Finding {
 export function judge(checkers: readonly Checker[], history: History, limits: Limits): Finding[] {
   return checkers.map((checker) => {
     try {
-      return checker.check(history, limits);
+      // The checker of a model tries the other readings itself, because they depend on the initial state.
+      if ('asks' in checker) return checker.check(history, limits);
+      return inEveryReading(history, limits, (reading, left) => checker.check(reading, left));
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
       return { checker: checker.name, verdict: undecided(`the checker crashed: ${why}`) };

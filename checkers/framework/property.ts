@@ -1,5 +1,6 @@
 import type { Checker, Finding, Limits } from '../checker.ts';
 import type { History } from '../history/history.ts';
+import { inEveryReading } from '../readings/every-reading.ts';
 import type { Traits } from '../traits.ts';
 import { undecided, type Verdict } from '../verdict.ts';
 import { Budget, CannotCheck } from './budget.ts';
@@ -50,10 +51,11 @@ export function property(spec: PropertySpec, check: PropertyCheck): Checker {
     name: spec.name,
     operations: [...spec.writes, ...spec.reads],
     traits: spec,
-    check: (history: History, limits: Limits): Finding => ({
-      checker: spec.name,
-      ...decide(spec, check, history, new Budget(limits)),
-    }),
+    check: (history: History, limits: Limits): Finding =>
+      inEveryReading(history, limits, (reading, left) => ({
+        checker: spec.name,
+        ...decide(spec, check, reading, new Budget(left)),
+      })),
   };
   if (others === 'ignored') standaloneCheckers.set(checker, property(strict, check));
   return checker;

@@ -79,7 +79,7 @@ export class ChunkReader {
       ...paired.warnings,
       ...(warning === undefined ? [] : [warning]),
       ...suspiciousFields(paired.history),
-      ...unusedMappings(this.options.errors, new Set([...this.mappedErrors, ...this.pairing.falseFields.used])),
+      ...unusedMappings(this.options.errors, new Set([...this.mappedErrors, ...this.pairing.unreadFields.used])),
     ];
     if (warnings.length > 0) Object.assign(paired.history, { warnings });
     return { ...paired, warnings };

@@ -1,6 +1,6 @@
 import { ABSENT } from './absent.ts';
 import type { GivenUp, History, NamedEvent, Operation } from './history.ts';
-import type { Outcome, ProcessId, Value } from './operation.ts';
+import type { Outcome, ProcessId, UnreadFields, Value } from './operation.ts';
 import type { Names } from './tables/names.ts';
 import type { OptionalColumn } from './tables/optional-column.ts';
 import type { ValueTable } from './tables/values.ts';
@@ -21,8 +21,8 @@ export interface OptionalColumns {
   readonly phases: OptionalColumn;
   readonly errors: OptionalColumn;
   readonly indexes: OptionalColumn;
-  /** Lists of names, as ids in `values`. */
-  readonly falseFields: OptionalColumn;
+  /** Objects, as ids in `values`. */
+  readonly unreadFields: OptionalColumn;
 }
 
 const outcomes: readonly Outcome[] = ['ok', 'failed', 'unknown'];
@@ -109,9 +109,9 @@ export class Columns implements History {
   }
 
   /** See `HistoryEvent`. */
-  falseFields(op: number): readonly string[] | undefined {
-    const id = this.rare.falseFields.get(op);
-    return id === ABSENT ? undefined : (this.values.get(id) as readonly string[]);
+  unreadFields(op: number): UnreadFields | undefined {
+    const id = this.rare.unreadFields.get(op);
+    return id === ABSENT ? undefined : (this.values.get(id) as UnreadFields);
   }
 
   index(op: number): number {

@@ -4,7 +4,7 @@ import { Names } from './tables/names.ts';
 import { ValueTable } from './tables/values.ts';
 
 const types: readonly EventType[] = ['invoke', 'ok', 'fail', 'info'];
-const fields = ['key', 'value', 'result', 'error', 'falseFields'] as const;
+const fields = ['key', 'value', 'result', 'error', 'unreadFields'] as const;
 
 /** Cells per row: type, line, index, f, process, node, phase, and the fields above. */
 const WIDTH = 7 + fields.length;

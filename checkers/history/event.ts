@@ -1,6 +1,6 @@
 import { timeOf } from './event-time.ts';
 import { isKafkaField, withKafkaField } from './kafka-fields.ts';
-import type { EventType, HistoryEvent, ProcessId, Value } from './operation.ts';
+import type { EventType, Flag, HistoryEvent, ProcessId, Value } from './operation.ts';
 import { invalidField, NotAnOperation, previewJson, RecordError } from './record-error.ts';
 import { canonical, isList } from './tables/values.ts';
 
@@ -43,7 +43,7 @@ export function asEvent(record: unknown, onUnknownField: (field: string) => void
       `${requiredFieldsHint}${'Type' in fields ? ', in lower case' : ''}`,
     );
   let normalized: Record<string, unknown> | undefined;
-  let falseFields: string[] | undefined;
+  let unreadFields: Record<string, Flag> | undefined;
   for (const field in fields) {
     const content = fields[field];
     if (isKafkaField(field, fields.f)) {
@@ -54,18 +54,24 @@ export function asEvent(record: unknown, onUnknownField: (field: string) => void
     // Faults have fields of their own, such as Jepsen's `clock-offsets`, and no verdict depends on them.
     if (read === unknownField && fields.process !== 'nemesis') {
       onUnknownField(field);
-      if (content === false) falseFields = [...(falseFields ?? []), field];
+      if (isFlag(content)) {
+        unreadFields ??= {};
+        unreadFields[field] = content;
+      }
     }
     if (read === content || read === unknownField) continue;
     if (read instanceof RecordError) return read;
     normalized ??= { ...fields };
     normalized[field] = read;
   }
-  if (falseFields !== undefined && /^(?:ok|fail)$/.test(String((normalized ?? fields).type)))
-    normalized = { ...(normalized ?? fields), falseFields };
+  if (unreadFields !== undefined && /^(?:ok|fail)$/.test(String((normalized ?? fields).type)))
+    normalized = { ...(normalized ?? fields), unreadFields };
   const isFinal = fields['final?'] === true || fields.final === true;
   return complete(isFinal ? { ...(normalized ?? fields), phase: 'final' } : (normalized ?? fields));
 }
+
+export const isFlag = (content: unknown): content is Flag =>
+  typeof content === 'boolean' || typeof content === 'string' || Number.isFinite(content);
 
 const unknownField = Symbol('unknown field');
 
@@ -118,8 +124,10 @@ function readField(field: string, content: unknown): unknown {
     case 'final?':
     case 'final':
       return typeof content === 'boolean' || content === null ? content : unknownField;
-    case 'falseFields':
-      return Array.isArray(content) ? content.map(String) : undefined;
+    case 'unreadFields':
+      return typeof content === 'object' && content !== null && Object.values(content).every(isFlag)
+        ? content
+        : undefined;
     // Jepsen adds this to the `error` of a client that threw.
     case 'exception':
       return content;

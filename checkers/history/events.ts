@@ -46,8 +46,8 @@ function completion(history: History, op: number, at: number): HistoryEvent {
   const operation = history.operation(op);
   const { outcome, output, result, error, completedNs } = operation;
   const type = outcome === 'ok' ? 'ok' : 'fail';
-  const falseFields = history instanceof Columns ? history.falseFields(op) : undefined;
-  const response = present({ value: output, result, error, falseFields });
+  const unreadFields = history instanceof Columns ? history.unreadFields(op) : undefined;
+  const response = present({ value: output, result, error, unreadFields });
   return { index: at, time: completedNs, type, ...common(operation), ...response };
 }
 

@@ -71,7 +71,7 @@ export class HistoryBuilder {
   private readonly nodes: OptionalColumn;
   private readonly phases: OptionalColumn;
   private readonly errors = new OptionalColumn();
-  private readonly falseFields = new OptionalColumn();
+  private readonly unreadFields = new OptionalColumn();
   private readonly indexes = new OptionalColumn();
   private readonly named: NamedEvent[] = [];
   private readonly givenUp = new GivenUpBuilder();
@@ -124,7 +124,7 @@ export class HistoryBuilder {
     if (event.type === 'info') this.giveUp(op, event.time);
     else this.close(op, event.type === 'ok' ? OK : FAILED, event.time);
     this.annotate(op, event);
-    if (event.falseFields !== undefined) this.falseFields.set(op, this.values.intern(event.falseFields));
+    if (event.unreadFields !== undefined) this.unreadFields.set(op, this.values.intern(event.unreadFields));
     if (event.type !== 'ok') return;
     const output = event.value === undefined ? ABSENT : this.values.intern(event.value);
     this.answer(op, output, event.result === undefined ? ABSENT : this.values.intern(event.result));
@@ -212,7 +212,7 @@ export class HistoryBuilder {
     this.assertNotBuilt();
     this.built = true;
     const { length, events, names, labels, keys, values, clients, named, nodes, phases, errors, indexes } = this;
-    const rare = { labels, clients, nodes, phases, errors, indexes, falseFields: this.falseFields };
+    const rare = { labels, clients, nodes, phases, errors, indexes, unreadFields: this.unreadFields };
     return new Columns(
       {
         length,

@@ -63,9 +63,15 @@ export interface HistoryEvent {
   readonly error?: Value;
   /** The phase of the run, such as `final`. */
   readonly phase?: string;
-  /** @internal On an `ok` or `fail` event of a file: the names of the fields that are not read and are false. */
-  readonly falseFields?: readonly string[];
+  /** @internal On an `ok` or `fail` event of a file: the fields that are not read. */
+  readonly unreadFields?: UnreadFields;
 }
+
+/** @internal A value that may hold an outcome. */
+export type Flag = boolean | number | string;
+
+/** @internal */
+export type UnreadFields = Readonly<Record<string, Flag>>;
 
 /** The outcome of an operation as observed by the client. */
 export type Outcome = 'ok' | 'failed' | 'unknown';

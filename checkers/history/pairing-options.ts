@@ -14,7 +14,8 @@ export interface PairingOptions {
   /** Operations to leave out, by their names in the file. A name that does not occur produces a warning. */
   readonly ignore?: readonly string[];
   /**
-   * What it means if an operation's unread field is false, as in `{ 'cas.swapped': 'fail' }`. In a file of Porcupine's,
+   * What it means if an operation's unread field is false or has a given value, as in
+   * `{ 'cas.swapped': 'fail', 'write.status=412': 'fail' }`. In a file of Porcupine's,
    * also the meaning of the errors that contain each text, as in `{ ErrNoKey: 'absent' }`.
    */
   readonly errors?: Readonly<Record<string, ErrorMeaning>>;

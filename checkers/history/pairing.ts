@@ -2,7 +2,6 @@ import { fieldNames, type LooseEvent, NO_PROCESS } from './event.ts';
 import type { PairingMismatch } from './event-matcher.ts';
 import type { BareEvent, EventRows } from './event-rows.ts';
 import { TimeOrigin } from './event-time.ts';
-import { FalseFieldMapping } from './false-fields.ts';
 import type { EventScan } from './formats/event-scan.ts';
 import type { History } from './history.ts';
 import type { PairingOptions } from './pairing-options.ts';
@@ -10,6 +9,7 @@ import { malformedHistoryError, type Problem, Problems } from './problem.ts';
 import { Renaming } from './renaming.ts';
 import { reorderAndPair } from './reorder.ts';
 import { isNumberingWarning, type Paired, SequentialPairing } from './sequential-pairing.ts';
+import { UnreadFieldFilter } from './unread-fields.ts';
 
 export type { PairingOptions } from './pairing-options.ts';
 export type { Paired } from './sequential-pairing.ts';
@@ -26,7 +26,7 @@ export type { Paired } from './sequential-pairing.ts';
  * then marked as untimed), and indexes that are not consecutive (messages then use the file's indexes).
  */
 export class Pairing {
-  readonly falseFields: FalseFieldMapping;
+  readonly unreadFields: UnreadFieldFilter;
   private readonly options: PairingOptions;
   private readonly sequential: SequentialPairing;
   private readonly renaming: Renaming;
@@ -44,14 +44,14 @@ export class Pairing {
     this.options = options;
     this.sequential = new SequentialPairing(options, false);
     this.renaming = new Renaming(options);
-    this.falseFields = new FalseFieldMapping(options.errors);
+    this.unreadFields = new UnreadFieldFilter(options.errors);
   }
 
   /** Consumes the next event of the file. */
   take(loose: LooseEvent, line: number): void {
     const renamed = this.renaming.apply(loose);
     if (renamed === undefined) return;
-    const event = this.bare(this.falseFields.apply(renamed));
+    const event = this.bare(this.unreadFields.apply(renamed));
     if (event.process === NO_PROCESS) this.missingProcess ??= withoutProcess(loose, line);
     const mismatch = this.rows === undefined ? this.sequential.take(event, line) : undefined;
     if (mismatch !== undefined) {
@@ -76,6 +76,10 @@ export class Pairing {
       if (!(scan.time >= 0)) return false;
     } else if (this.timeOrigin.isRelative) return false;
     return this.sequential.takeScanned(scan, line);
+  }
+
+  ignores(field: string): boolean {
+    return this.unreadFields.ignores(field);
   }
 
   /** Reports an error that makes the history malformed. */

@@ -25,7 +25,7 @@ export const unusedMappings = (errors: object | undefined, used: ReadonlySet<str
       line: 1,
       what: `no error with ${JSON.stringify(text)} was mapped`,
       right:
-        "expected an operation and its unread field that is false, as in cas.swapped, or, in Porcupine's files, a part of an error's text",
+        "expected an operation and its unread field, as in cas.swapped for false or write.status=412, or, in Porcupine's files, a part of an error's text",
     }));
 
 export interface UnclearErrors {

@@ -1,8 +1,18 @@
 import { ABSENT } from '../absent.ts';
 import { ByteStrings } from '../tables/byte-strings.ts';
 import { Cells, ERROR, KEY, NULL_WORD, RESULT, skipSpaces, VALUE } from '../tables/cells.ts';
-import type { EventScan } from './event-scan.ts';
-import { CLOSE_OBJECT, COMMA, OPEN_OBJECT, QUOTE, skipColon, skipDigits, skipValue, ZERO } from './json-skip.ts';
+import { type EventScan, FAIL_EVENT, OK_EVENT } from './event-scan.ts';
+import {
+  CLOSE_OBJECT,
+  COMMA,
+  OPEN_LIST,
+  OPEN_OBJECT,
+  QUOTE,
+  skipColon,
+  skipDigits,
+  skipValue,
+  ZERO,
+} from './json-skip.ts';
 
 /** The codes of the fields, after those that are cells. */
 const PROCESS = 4;
@@ -31,14 +41,20 @@ const EPOCH_DIGITS = 19;
 export class AnyLayoutScan {
   private readonly event: EventScan;
   private readonly canSkip: (field: string) => boolean;
+  private readonly isIgnored: (field: string) => boolean;
   private readonly names = new ByteStrings();
   private readonly nameScanner = new Cells(this.names);
   /** By id in `names`. */
   private readonly codes: number[] = [];
+  /** By id in `names`: the unknown fields that completions can do without. */
+  private readonly ignored: boolean[] = [];
+  /** The line has an unknown field that the full parser would keep in a completion. */
+  private hasFlag = false;
   private bytes: Uint8Array = new Uint8Array(0);
   private view: DataView = new DataView(new ArrayBuffer(0));
 
-  constructor(event: EventScan, canSkip: (field: string) => boolean) {
+  constructor(event: EventScan, canSkip: (field: string) => boolean, isIgnored: (field: string) => boolean) {
+    this.isIgnored = isIgnored;
     this.event = event;
     this.canSkip = canSkip;
   }
@@ -69,6 +85,7 @@ export class AnyLayoutScan {
       at = skipSpaces(bytes, at);
     } while (bytes[at] === COMMA);
     if (bytes[at] !== CLOSE_OBJECT || (found & REQUIRED) !== REQUIRED) return ABSENT;
+    if (this.hasFlag && (event.type === OK_EVENT || event.type === FAIL_EVENT)) return ABSENT;
     event.isRegular = event.index !== ABSENT && event.time !== ABSENT && event.seconds === 0;
     at = skipSpaces(bytes, at + 1);
     if (bytes[at] === RETURN) at++;
@@ -77,6 +94,7 @@ export class AnyLayoutScan {
 
   private clear(): void {
     const { event } = this;
+    this.hasFlag = false;
     event.cells.clear();
     event.index = ABSENT;
     event.time = ABSENT;
@@ -116,11 +134,19 @@ export class AnyLayoutScan {
       case TIME:
         return this.time(at);
       case SKIPPED:
-        // The full parser notes the fields that are false.
-        return bytes[at] === LETTER_F ? ABSENT : skipValue(bytes, at);
+        this.hasFlag ||= this.isFlag(bytes[at]!);
+        return skipValue(bytes, at);
       default:
         return this.label(code, at);
     }
+  }
+
+  /** `first` is the first byte of the current field's value. */
+  private isFlag(first: number): boolean {
+    if (first === OPEN_OBJECT || first === OPEN_LIST) return false;
+    const id = this.nameScanner.small;
+    this.ignored[id] ||= this.isIgnored(this.names.text(id));
+    return first === LETTER_F || !this.ignored[id];
   }
 
   private label(code: number, at: number): number {

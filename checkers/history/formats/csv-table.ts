@@ -1,6 +1,6 @@
 import { asEvent, type LooseEvent } from '../event.ts';
 import { misspelledName } from '../misspelling.ts';
-import type { EventType, HistoryEvent, Value } from '../operation.ts';
+import type { EventType, Flag, HistoryEvent, Value } from '../operation.ts';
 import { describesError, isNoError, isPlaceholder, saysApplied } from '../placeholders.ts';
 import { previewJson, RecordError } from '../record-error.ts';
 import { CellParser, isNull } from './csv-cells.ts';
@@ -152,7 +152,7 @@ export class CsvTable {
       ...call,
       ...content,
       ...this.error(),
-      ...this.falseFields(type),
+      ...this.unreadFields(type),
       time: this.time('time') ?? null,
       index: this.text('index') === '' ? null : this.name('index'),
     });
@@ -192,18 +192,21 @@ export class CsvTable {
         'an operation that returned has an end time',
       );
     const response = type === 'ok' ? this.response(f, inResult === undefined) : {};
-    const completion = { type, ...response, ...error, ...this.falseFields(type) };
+    const completion = { type, ...response, ...error, ...this.unreadFields(type) };
     checked({ ...call, type: 'invoke' });
     checked({ f, ...completion });
     return { client: clientOf(this.identifier('process')), from, to, line: this.line, call, completion };
   }
 
-  private falseFields(type: EventType): Pick<HistoryEvent, 'falseFields'> {
+  private unreadFields(type: EventType): Pick<HistoryEvent, 'unreadFields'> {
     if (type !== 'ok' && type !== 'fail') return {};
-    const falseFields = this.unread
-      .filter(({ at }) => /^\s*f(?:alse)?\s*$/i.test(this.row[at] ?? ''))
-      .map(({ name }) => name);
-    return falseFields.length === 0 ? {} : { falseFields };
+    const fields = this.unread.flatMap(({ name, at }): [string, Flag][] => {
+      const cell = this.row[at]?.trim() ?? '';
+      if (/^(?:f|false|t|true)$/i.test(cell)) return [[name, /^t/i.test(cell)]];
+      const isNumber = Number.isFinite(Number(cell)) && String(Number(cell)) === cell;
+      return isNull(cell) ? [] : [[name, isNumber ? Number(cell) : cell]];
+    });
+    return fields.length === 0 ? {} : { unreadFields: Object.fromEntries(fields) };
   }
 
   /** In a table without an outcome column, `result` often holds the outcome. */

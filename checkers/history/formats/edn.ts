@@ -141,7 +141,7 @@ export function serializeEdnEvent(event: EdnEvent): string {
   if (event.node !== undefined) fields.push(`:node ${text(event.node)}`);
   if (event.error !== undefined) fields.push(`:error ${write(event.error)}`);
   if (event.phase !== undefined) fields.push(`:phase ${text(event.phase)}`);
-  for (const name of event.falseFields ?? []) fields.push(`${keyword(name)} false`);
+  for (const [name, flag] of Object.entries(event.unreadFields ?? {})) fields.push(`${keyword(name)} ${write(flag)}`);
   for (const name of ['final?', ...extensionFields] as const) {
     const content = event[name];
     if (content !== undefined) fields.push(`:${name} ${write(content)}`);

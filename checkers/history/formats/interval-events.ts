@@ -19,7 +19,7 @@ export interface Interval {
 
 export type Completion = { readonly type: 'ok' | 'fail' | 'info' } & Pick<
   HistoryEvent,
-  'value' | 'result' | 'error' | 'falseFields'
+  'value' | 'result' | 'error' | 'unreadFields'
 >;
 
 /** Orders the events of one instant: invocations first, so that operations that touch are concurrent. */

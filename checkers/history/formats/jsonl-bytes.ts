@@ -41,7 +41,11 @@ export class JsonBytesReader {
   constructor(sink: EventSink & Partial<ScanSink>) {
     this.sink = sink;
     this.slowPath = new JsonLineParser(sink);
-    this.anyLayout = new AnyLayoutScan(this.scan, this.slowPath.unknownFields.canSkip);
+    this.anyLayout = new AnyLayoutScan(
+      this.scan,
+      this.slowPath.unknownFields.canSkip,
+      (field) => sink.ignores?.(field) ?? false,
+    );
     this.scanned = takesScanned(sink) ? sink : new ObjectSinkAdapter(sink);
   }
 

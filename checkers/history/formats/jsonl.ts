@@ -14,6 +14,8 @@ export interface EventSink {
   warn(problem: Problem): void;
   /** Reports a record that is not an event and can be skipped. */
   skip?(problem: Problem): void;
+  /** Whether completions may come without this unknown field, unless it is false. */
+  ignores?(field: string): boolean;
 }
 
 /** Reports an invalid record to the sink. */

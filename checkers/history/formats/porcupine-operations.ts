@@ -1,10 +1,10 @@
-import { asEvent } from '../event.ts';
+import { asEvent, isFlag } from '../event.ts';
 import { misspelledName } from '../misspelling.ts';
 import { omittedValuesWarning } from '../omitted-values.ts';
 import type { Value } from '../operation.ts';
 import { describesError, isNoError, isPlaceholder, saysApplied } from '../placeholders.ts';
 import { previewJson, RecordError } from '../record-error.ts';
-import { isList } from '../tables/values.ts';
+import { canonical, isList } from '../tables/values.ts';
 import { type Completion, emitIntervals, type Interval, warnOfOverlaps, warnOfUnits } from './interval-events.ts';
 import type { EventSink } from './jsonl.ts';
 import {
@@ -127,11 +127,15 @@ function isValid({ call, completion, line }: Interval, sink: EventSink): boolean
   return invalid === undefined;
 }
 
-function withFalseFields(completion: Completion, output: Value | undefined): Completion {
-  if (completion.type === 'info' || !isObject(output) || !Object.values(output).includes(false)) return completion;
-  const { rest } = fieldsOf(output, outputFields);
-  const falseFields = Object.keys(rest).filter((name) => rest[name] === false);
-  return falseFields.length === 0 ? completion : { ...completion, falseFields };
+function withUnreadFields(completion: Completion, output: Value | undefined): Completion {
+  if (completion.type === 'info' || !isObject(output)) return completion;
+  const { value, rest } = fieldsOf(output, outputFields);
+  const isResponse =
+    value === undefined && isObject(completion.value) && canonical(completion.value) === canonical(rest);
+  const fields = Object.entries(rest).flatMap(([name, flag]) =>
+    isFlag(flag) && (flag === false || !isResponse) ? [[name, flag]] : [],
+  );
+  return fields.length === 0 ? completion : { ...completion, unreadFields: Object.fromEntries(fields) };
 }
 
 const maxWarnedErrors = 5;
@@ -185,7 +189,7 @@ class Translation {
   intervalOf({ input, output, ...span }: RecordedOperation): Interval {
     const call = this.callOf(input, span.line);
     if (span.to === undefined) return { ...span, call, completion: { type: 'info' } };
-    return { ...span, call, completion: withFalseFields(this.completionOf(call, output, span.line), output) };
+    return { ...span, call, completion: withUnreadFields(this.completionOf(call, output, span.line), output) };
   }
 
   private callOf(input: Value, line: number): Interval['call'] {

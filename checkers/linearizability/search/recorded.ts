@@ -1,17 +1,11 @@
 import { ABSENT, FAILED, type History, OK, UNKNOWN } from '../../history/history.ts';
+import { inputOf } from '../../history/input.ts';
 import type { Outcome } from '../../history/operation.ts';
 import { type AnyModel, type Recorded, type Refusal, refused } from '../../models/model.ts';
 
 const outcomes: readonly Outcome[] = ['ok', 'failed', 'unknown'];
 
-/**
- * The value id of an operation's input. A history with only completions uses the output instead, since a write's
- * completion repeats the value written.
- */
-export function inputOf(history: History, op: number): number {
-  const input = history.input[op]!;
-  return input === ABSENT && !history.invocationsKnown ? history.output[op]! : input;
-}
+export { inputOf };
 
 /**
  * An operation as it is presented to a model. A failed compare-and-set is in a part only if it asserts a mismatch, so

@@ -5,9 +5,9 @@ import { noteUnansweredFinalReads } from '../../../checkers/framework/unanswered
 import type { History } from '../../../checkers/history/history.ts';
 import { isEvaluation } from '../../../checkers/history/named-events.ts';
 import { headline } from '../../../checkers/linearizability/explain/headline.ts';
-import { otherReadingOf } from '../../../checkers/linearizability/readings/readings.ts';
 import { models } from '../../../checkers/models/models.ts';
 import { heapFull, monotonicMs, residentBytes } from '../../../checkers/parallel/runtime.ts';
+import { otherReadingOf } from '../../../checkers/readings/readings.ts';
 import { guardModel } from '../../../checkers/user-model/guarded-model.ts';
 import { graver, pass, undecided, type Verdict } from '../../../checkers/verdict.ts';
 import { Budget, type FileLimits } from './budget.ts';
@@ -95,7 +95,7 @@ function withFinalReadNotes(result: PropertyResult, history: History): PropertyR
 const prepared = (history: History, property: PropertyCheck): History =>
   ('prepare' in property ? property.prepare?.(history) : undefined) ?? history;
 
-/** The checks of a model try the second reading themselves. */
+/** The other kinds of check try the second reading themselves. */
 async function checkBothReadings(
   property: Exclude<PropertyCheck, { kind: 'run' }>,
   history: History,
@@ -103,10 +103,10 @@ async function checkBothReadings(
   explain: ExplainedKeys,
 ): Promise<PropertyResult> {
   const result = await checkProperty(property, history, budget, explain);
-  if (property.kind === 'linearizable' || property.kind === 'sequential') return result;
+  if (property.kind !== 'isolated') return result;
   const second = otherReadingOf(history, result.verdict);
   if (second === undefined) return result;
-  const other = await checkProperty(property, second.history, budget, explain);
+  const other = await checkBothReadings(property, second.history, budget, explain);
   const doubt = second.doubtOf(other.verdict);
   if (doubt === other.verdict) return other;
   const { checker, procedure } = result;

@@ -34,7 +34,7 @@ export const readingOptions = (argv: Argv): Argv =>
         type: 'string',
         coerce: (values: string | string[]) => [values].flat(),
         describe:
-          "the meaning of an unread field that is false, or of an error in a file of Porcupine's: TEXT=absent, ok, fail or info; repeatable",
+          "the meaning of an unread field (OP.FIELD if false, or OP.FIELD=VALUE), or of an error in a file of Porcupine's: TEXT=absent, ok, fail or info; repeatable",
       })
       .option('keyed', {
         type: 'boolean',

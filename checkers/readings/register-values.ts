@@ -1,8 +1,8 @@
 /** The values that operations put into a register or find there, as canonical text. */
-import { isQuery } from '../../history/formats/operation-names.ts';
-import { ABSENT, type History, OK } from '../../history/history.ts';
-import { canonical, isList } from '../../history/tables/values.ts';
-import { inputOf } from '../search/recorded.ts';
+import { isQuery } from '../history/formats/operation-names.ts';
+import { ABSENT, type History, OK } from '../history/history.ts';
+import { inputOf } from '../history/input.ts';
+import { canonical, isList } from '../history/tables/values.ts';
 
 /** `id` is that of the input or the output. */
 export function valueWrittenBy(history: History, op: number, id = inputOf(history, op)): string | undefined {

@@ -1,6 +1,6 @@
-import type { History } from '../../history/history.ts';
-import { dependsOnErrors, unclearErrors } from '../../history/unclear-errors.ts';
-import { undecided } from '../../verdict.ts';
+import type { History } from '../history/history.ts';
+import { dependsOnErrors, unclearErrors } from '../history/unclear-errors.ts';
+import { undecided } from '../verdict.ts';
 import { initialValueOf, type ReadObject, type SecondReading } from './second-reading.ts';
 
 /** The further history that a pass must hold for, if the file has unclear errors. A missing key reads as it does initially. */

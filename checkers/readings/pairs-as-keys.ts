@@ -1,8 +1,8 @@
-import { Columns } from '../../history/columns.ts';
-import type { History } from '../../history/history.ts';
-import { ambiguousPairsWarning, keysOutOfValues } from '../../history/keyed-values.ts';
-import { ValueTable } from '../../history/tables/values.ts';
-import { excused } from '../../verdict.ts';
+import { Columns } from '../history/columns.ts';
+import type { History } from '../history/history.ts';
+import { ambiguousPairsWarning, keysOutOfValues } from '../history/keyed-values.ts';
+import { ValueTable } from '../history/tables/values.ts';
+import { excused } from '../verdict.ts';
 import type { SecondReading, Violation } from './second-reading.ts';
 
 const cause =

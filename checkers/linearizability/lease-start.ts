@@ -2,14 +2,14 @@
  * Most services start a lease when they grant it, but some when it is requested. Unless a history declares which, a
  * violation must hold for both kinds, and so must a pass.
  */
-import { ABSENT, type History } from '../../history/history.ts';
-import { fencedMutex } from '../../models/fenced-mutex.ts';
-import type { LockInput, LockResponse } from '../../models/lease.ts';
-import type { Model } from '../../models/model.ts';
-import { ownerMutex } from '../../models/owner-mutex.ts';
-import { field } from '../../models/value.ts';
-import { excused, type Verdict } from '../../verdict.ts';
-import type { SecondReading } from './second-reading.ts';
+import { ABSENT, type History } from '../history/history.ts';
+import { fencedMutex } from '../models/fenced-mutex.ts';
+import type { LockInput, LockResponse } from '../models/lease.ts';
+import type { Model } from '../models/model.ts';
+import { ownerMutex } from '../models/owner-mutex.ts';
+import { field } from '../models/value.ts';
+import type { SecondReading } from '../readings/second-reading.ts';
+import { excused, type Verdict } from '../verdict.ts';
 
 const undeclared =
   "the service may start a lease at the request, before the lock is free (declare 'leases.startsAt' as grant or request, or in a history, 'startsAt' in each acquire)";

@@ -1,6 +1,6 @@
-import { Columns } from '../../history/columns.ts';
-import type { History } from '../../history/history.ts';
-import { omittedValuesWarning } from '../../history/omitted-values.ts';
+import { Columns } from '../history/columns.ts';
+import type { History } from '../history/history.ts';
+import { omittedValuesWarning } from '../history/omitted-values.ts';
 import { withUnknownOutcomes } from './doubtful-operations.ts';
 import { valueFoundBy } from './register-values.ts';
 import { initialValueOf, type ReadObject, type SecondReading, type Violation } from './second-reading.ts';

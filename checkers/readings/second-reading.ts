@@ -1,7 +1,7 @@
-import type { History } from '../../history/history.ts';
-import type { Value } from '../../history/operation.ts';
-import type { AnyModel } from '../../models/model.ts';
-import type { Verdict } from '../../verdict.ts';
+import type { History } from '../history/history.ts';
+import type { Value } from '../history/operation.ts';
+import type { AnyModel } from '../models/model.ts';
+import type { Verdict } from '../verdict.ts';
 
 export type Violation = Extract<Verdict, { kind: 'violation' }>;
 

@@ -1,6 +1,6 @@
-import { Columns } from '../../history/columns.ts';
-import { ABSENT, type History, UNKNOWN } from '../../history/history.ts';
-import { canonical } from '../../history/tables/values.ts';
+import { Columns } from '../history/columns.ts';
+import { ABSENT, type History, UNKNOWN } from '../history/history.ts';
+import { canonical } from '../history/tables/values.ts';
 import { withUnknownOutcomes } from './doubtful-operations.ts';
 import { valueFoundBy, valueWrittenBy } from './register-values.ts';
 import { initialValueOf, type ReadObject, type SecondReading, type Violation } from './second-reading.ts';
@@ -14,8 +14,9 @@ export function withoutStoredValues(
   violation: Violation,
   object: ReadObject,
 ): SecondReading | undefined {
+  if (!(history instanceof Columns)) return undefined;
   const changed = isOfRegisters(history, object) ? writesWithOtherResponse(history) : [];
-  if (changed.length === 0 || !(history instanceof Columns)) return undefined;
+  if (changed.length === 0) return undefined;
   const ops = [...history.f.keys()];
   const onKey = (op: number, value: string | undefined): string => `${history.key[op]} ${value}`;
   const written = new Set(ops.map((op) => onKey(op, valueWrittenBy(history, op))));

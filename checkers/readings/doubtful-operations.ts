@@ -1,6 +1,6 @@
-import type { Columns } from '../../history/columns.ts';
-import { ABSENT, NEVER, UNKNOWN } from '../../history/history.ts';
-import { excused } from '../../verdict.ts';
+import type { Columns } from '../history/columns.ts';
+import { ABSENT, NEVER, UNKNOWN } from '../history/history.ts';
+import { excused } from '../verdict.ts';
 import type { SecondReading, Violation } from './second-reading.ts';
 
 /** The reading in which the outcomes of operations that may have been misread are unknown. Its violations are certain. */
