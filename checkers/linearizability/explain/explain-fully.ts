@@ -27,7 +27,8 @@ import { outdatedObservation, staleAnomaly } from './value-reason.ts';
  * shrink a short part completely. Unlike a timeout, it gives the same explanation on every machine.
  */
 const baseSteps = 400_000;
-const stepsPerDecidingStep = 32;
+const stepsPerConfiguration = 32;
+const stepsPerOperation = 8;
 
 /** Locating usually takes one or two tests. Its budget is large, because the verdict cites its result. */
 const locatingSteps = 40_000_000;
@@ -51,7 +52,7 @@ export function* explainFully(
   const { subproblem } = attempt;
   // It proves nothing illegal, and has no step budget.
   const procedures = attempt.procedures.filter((procedure) => procedure !== likelyOrder);
-  const budget = baseSteps + stepsPerDecidingStep * (attempt.length + attempt.configurations);
+  const budget = baseSteps + stepsPerOperation * attempt.length + stepsPerConfiguration * attempt.configurations;
   const newDecider = (steps = budget) => new Decider(subproblem, procedures, limits, { steps, ms });
   const { model } = subproblem;
   // Without laws, shrinking can only make operations indeterminate, which leaves a history long and makes it hard.

@@ -48,7 +48,7 @@ export const likelyOrder: Procedure = {
   },
 };
 
-/** At each move, the search considers the indeterminate acquires of all owners that are still active. */
+/** At each move, the search considers the indeterminate leases of all owners that are still active. */
 const minUnknownOfSameOwners = 100;
 
 export const likelyOrderOfLocks: Procedure = {
@@ -56,8 +56,10 @@ export const likelyOrderOfLocks: Procedure = {
   decide(subproblem, checkpoint) {
     const { history, part } = subproblem;
     const unknown = part.ops.filter((op, own) => part.definite[own] === 0 && history.input[op] !== ABSENT);
-    const owners = new Set(Array.from(unknown, (op) => field(history.values.get(history.input[op]!), 'owner')));
-    return unknown.length - owners.size < minUnknownOfSameOwners
+    const inputs = Array.from(unknown, (op) => history.values.get(history.input[op]!));
+    const leases = inputs.filter((input) => field(input, 'ttlMs') !== undefined);
+    const owners = new Set(leases.map((input) => field(input, 'owner')));
+    return leases.length - owners.size < minUnknownOfSameOwners
       ? undefined
       : likelyOrder.decide(subproblem, checkpoint);
   },

@@ -38,7 +38,7 @@ export class Choices {
     const { unknowns, wants, escapes, cell, locks, transitions, reductions } = this.setting;
     const { state, position } = this.configuration;
     if (locks !== undefined) {
-      for (const op of locks.at(position, transitions.state(state))) this.listNext(unknowns.groupOf[op]!, blocked);
+      for (const group of locks.at(position, transitions.state(state))) this.listNext(group, blocked);
       return;
     }
     if (wants === undefined || !reductions.wanted) {

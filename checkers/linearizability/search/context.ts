@@ -53,7 +53,9 @@ export class SearchContext {
     this.end = end;
     this.timing = timingOf(part, end);
     this.done = new Uint8Array(part.ops.length);
-    this.unknowns = new IndeterminateOps(part);
+    if (isLock(classes.model) && reductions.wanted && part.unknown.length > 0)
+      this.locks = new LockCandidates(part, classes, this.timing);
+    this.unknowns = this.locks?.unknowns ?? new IndeterminateOps(part);
     this.cell = Cell.of(part, classes.effects, transitions, initial);
     this.steps = this.cell ?? new ModelSteps(part, transitions);
     this.covers = this.cell !== undefined && reductions.covered;
@@ -64,8 +66,6 @@ export class SearchContext {
       this.escapes = new Escapes(this.cell, this.unknowns, this.timing);
     } else if (classes.model.growth !== undefined && reductions.growth) {
       this.growth = new GrowthLookAhead(part, classes, transitions, this.timing, this.done);
-    } else if (isLock(classes.model) && reductions.wanted && part.unknown.length > 0) {
-      this.locks = new LockCandidates(part, classes, this.timing, this.done);
     }
   }
 

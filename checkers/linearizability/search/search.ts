@@ -7,6 +7,7 @@ import { FailureCache } from './failures.ts';
 import { Frames } from './frames.ts';
 import { Moves } from './moves.ts';
 import { NO_OPERATION } from './pending.ts';
+import { doubleGrant, staleValue } from './plain-contradictions.ts';
 import { allReductions, type Reductions } from './reductions.ts';
 import { Refuter, type Span } from './refuter.ts';
 import type { Transitions } from './transitions.ts';
@@ -23,6 +24,9 @@ const FRESH = 0;
 const TRIED_FIRST = 1;
 const TRIED_SECOND = 2;
 const LISTED = 3;
+
+/** With fewer indeterminate operations, the search is quick, and its dead end helps to explain a violation. */
+const minUnknownForShortcut = 20;
 
 /** The refuter's step budget per turn. */
 const refuterSlice = 256;
@@ -70,6 +74,7 @@ export class Search {
   private readonly refuter: Refuter | undefined;
   /** R3, before anything is linearized. */
   private readonly hopeless: boolean;
+  private readonly contradictedAt: number | undefined;
   /** Set while the topmost frame has no move left and is waiting to be popped. */
   private backtracking = false;
   private blockedFurthest = 0;
@@ -96,7 +101,14 @@ export class Search {
     this.frames = new Frames(pending.words);
     this.choices = new Choices(setting, this.configuration, this.moves);
     if (cell !== undefined && reductions.stretches) this.refuter = this.newRefuter(cell);
-    this.hopeless = reductions.lookAhead && lookAhead?.hopeless(state) === true;
+    if (reductions.lookAhead && part.unknown.length >= minUnknownForShortcut)
+      this.contradictedAt = this.plainContradiction();
+    this.hopeless = this.contradictedAt !== undefined || (reductions.lookAhead && lookAhead?.hopeless(state) === true);
+  }
+
+  private plainContradiction(): number | undefined {
+    const { part, classes, cell, locks, timing } = this.setting;
+    return cell === undefined ? locks && doubleGrant(part, classes, timing) : staleValue(part, cell, timing);
   }
 
   /** Memory held by this search alone, in bytes. */
@@ -109,7 +121,7 @@ export class Search {
   /** A position up to and including which the history is known to be illegal, once the search is stuck. */
   get refutedAt(): number {
     const { lookAhead, growth } = this.setting;
-    return Math.max(this.blockedFurthest, lookAhead?.evidence ?? 0, growth?.evidence ?? 0);
+    return this.contradictedAt ?? Math.max(this.blockedFurthest, lookAhead?.evidence ?? 0, growth?.evidence ?? 0);
   }
 
   /**

@@ -12,12 +12,13 @@ export class IndeterminateOps {
   /** By group: the first member that is not linearized. */
   private readonly heads: Int32Array;
 
-  constructor({ ops, classOf, unknown }: Window) {
-    const groups = new Map<number, number>();
+  /** `twinsBy` replaces the classes, if operations of several have the same effect. */
+  constructor({ ops, classOf, unknown }: Window, twinsBy?: (op: number) => string) {
+    const groups = new Map<number | string, number>();
     const members: number[][] = [];
     this.groupOf = new Int32Array(unknown.length === 0 ? 0 : ops.length).fill(-1);
     for (const op of unknown) {
-      const opClass = classOf[op]!;
+      const opClass = twinsBy?.(op) ?? classOf[op]!;
       const group = groups.get(opClass) ?? members.push([]) - 1;
       groups.set(opClass, group);
       this.groupOf[op] = group;

@@ -24,7 +24,7 @@ test.for(['owner-mutex', 'fenced-mutex'])(
   (model) => {
     const steps = Array.from({ length: 300 }, (_, token): Step[] => [
       ['acquire', { owner: `a${token}` }, { result: token }],
-      ['acquire', { owner: 'b' }, timeout],
+      ['acquire', { owner: 'b', ttlMs: 1000 }, timeout],
       ['acquire', { owner: `c${token}` }, { result: false }],
       ['release', { owner: `a${token}`, token }, { result: true }],
     ]).flat();
@@ -33,7 +33,7 @@ test.for(['owner-mutex', 'fenced-mutex'])(
   },
 );
 
-test('a key with only adds and reads is a counter, if it starts as a number', () => {
+test('a key with only adds and reads is a counter, which reads as null until its first add', () => {
   const steps: Step[] = [
     ['read', null, { value: 0 }],
     ['add', 2, timeout],
@@ -41,6 +41,14 @@ test('a key with only adds and reads is a counter, if it starts as a number', ()
   ];
   expect(check('kv', steps, 0)).toMatchObject({ verdict: { kind: 'pass' }, perKey: [{ procedure: 'counter' }] });
   expect(check('kv', steps).verdict.kind).toBe('violation');
+  const fromNull = steps.with(0, ['read', null, { value: null }]);
+  expect(check('kv', fromNull)).toMatchObject({ verdict: { kind: 'pass' }, perKey: [{ procedure: 'counter' }] });
+  const backToZero: Step[] = [
+    ['add', 1, {}],
+    ['add', -1, {}],
+    ['read', null, { value: null }],
+  ];
+  expect(check('kv', backToZero).verdict.kind).toBe('violation');
 });
 
 /** The search's work for a history that repeats these steps, and ends with a wrong one. */
@@ -57,10 +65,12 @@ test.for(['owner-mutex', 'fenced-mutex'])('%s is refuted without trying each tim
     ['acquire', { owner: 'c' }, { result: false }],
     ['release', { owner: 'a', token }, { result: true }],
   ];
-  const wrong: Step[] = [
+  const wrong: Step[] = [['release', { owner: 'a', token: 1000 }, { result: true }]];
+  const secondGrant: Step[] = [
     ['acquire', { owner: 'a' }, { result: 1000 }],
     ['acquire', { owner: 'c' }, { result: 1001 }],
   ];
+  expect(workToRefute(model, round, secondGrant, 30)).toBe(0);
   expect(workToRefute(model, round, wrong, 300)).toBeLessThan(15 * workToRefute(model, round, wrong, 30));
 });
 
@@ -72,8 +82,8 @@ test('kv is refuted without trying each timed-out write before each delete', () 
   ];
   const wrong: Step[] = [
     ['write', 'old', {}],
-    ['write', 'new', {}],
-    ['read', null, { value: null }],
+    ['cas', ['old', 'new'], { result: true }],
+    ['read', null, { value: 'old' }],
   ];
   const start: Step = ['delete', null, { result: false }];
   const work = (rounds: number) => workToRefute('kv', (at) => (at === 0 ? [start] : round(at)), wrong, rounds);

@@ -54,8 +54,7 @@ function problemOf(subproblem: Subproblem, checkpoint: () => void): Problem | un
   const { part } = subproblem;
   const columns = unknownCountOf(part) < minUnknownAdds ? undefined : amountsOf(subproblem, checkpoint);
   if (columns === undefined) return undefined;
-  const { totals, delta } = columns;
-  const initial = subproblem.initial as number;
+  const { initial, totals, delta } = columns;
   const reach = delta.reduce((sum, amount) => sum + Math.abs(amount), Math.abs(initial));
   if (reach > 2 ** 50 || !Number.isInteger(initial) || !delta.every(Number.isInteger)) return undefined;
   const ops = [...part.ops.keys()];

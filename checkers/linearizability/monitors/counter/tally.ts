@@ -35,7 +35,7 @@ export function tallyOf(subproblem: Subproblem, checkpoint: () => void): Tally |
   if (amounts === undefined) return undefined;
   const { totals, delta } = amounts;
   const { part } = subproblem;
-  const start = Float64Array.of(subproblem.initial as number);
+  const start = Float64Array.of(amounts.initial);
   if (!scaleToIntegers([start, totals, delta])) return undefined;
   const initial = start[0]!;
   const sign = signOf(delta);
@@ -60,13 +60,17 @@ export function tallyOf(subproblem: Subproblem, checkpoint: () => void): Tally |
   return { kind, before, after, delta, unit, mixed };
 }
 
-/** The total that each operation returned (NaN if none), and the amount that it adds. */
+/**
+ * The total that each operation returned (NaN if none), and the amount that it adds. A key of `kv` may start absent. That
+ * counts as 0, unless a read could distinguish the two.
+ */
 export function amountsOf(
   { history, part, initial }: Subproblem,
   checkpoint: () => void,
-): { totals: Float64Array; delta: Float64Array } | undefined {
-  // A key of `kv` that starts absent does not read as 0.
-  if (typeof initial !== 'number') return undefined;
+): { initial: number; totals: Float64Array; delta: Float64Array } | undefined {
+  if (initial !== null && typeof initial !== 'number') return undefined;
+  let readsAbsent = false;
+  let onlyGrows = true;
   const add = history.names.find('add');
   const read = history.names.find('read');
   const totals = new Float64Array(part.ops.length).fill(Number.NaN);
@@ -79,14 +83,24 @@ export function amountsOf(
       const amount = numberOf(history, history.input[row]!);
       if (amount === undefined) return undefined;
       delta[op] = amount;
+      onlyGrows &&= amount > 0;
       if (!definite || history.result[row] === ABSENT) continue;
     } else if (history.f[row] !== read) return undefined;
     else if (!definite) continue;
+    else if (initial === null && history.output[row] !== ABSENT) {
+      const value = history.values.get(history.output[row]!);
+      if (value === 0) return undefined;
+      if (value === null) {
+        readsAbsent = true;
+        totals[op] = 0;
+        continue;
+      }
+    }
     const total = numberOf(history, history.f[row] === add ? history.result[row]! : history.output[row]!);
     if (total === undefined) return undefined;
     totals[op] = total;
   }
-  return { totals, delta };
+  return readsAbsent && !onlyGrows ? undefined : { initial: initial ?? 0, totals, delta };
 }
 
 function numberOf(history: History, id: number): number | undefined {

@@ -106,6 +106,17 @@ describe('the monitor of a counter', () => {
     expectReasons(counts, [...plain, /no order of/]);
   });
 
+  test('agrees with the definition on a key of kv that starts absent', { timeout: 600_000 }, () => {
+    const counts = noCounts();
+    const kv = objects.find(({ model }) => model === 'kv')!;
+    for (let seed = 1; seed <= small / 3; seed++) {
+      const object = { ...kv, keyed: false, randomCall: anyCounter(seed).object.randomCall };
+      agreesWithDefinition({ monitor, object, calls: dropSomeTotals(generated(object, seed, 8), seed) }, counts);
+    }
+    expect(counts.legal).toBeGreaterThan(small / 20);
+    expect(counts.illegal).toBeGreaterThan(small / 40);
+  });
+
   test('agrees with the search on longer histories', { timeout: 600_000 }, () => {
     const counts = noCounts();
     for (let seed = 1; seed <= middle; seed++) {
