@@ -16,7 +16,8 @@ export class UnreadFieldFilter {
   readonly used = new Set<string>();
   private readonly meanings: ReadonlyMap<string, ErrorMeaning>;
   /** The first values of each field. One more than the limit is kept, so that the history shows the excess. */
-  private readonly values = new Map<string, Set<Flag>>();
+  private readonly ofUpdates = new Map<string, Set<Flag>>();
+  private readonly ofQueries = new Map<string, Set<Flag>>();
 
   constructor(errors: Readonly<Record<string, ErrorMeaning>> = {}) {
     this.meanings = new Map(Object.entries(errors));
@@ -24,7 +25,7 @@ export class UnreadFieldFilter {
 
   /** Whether no value of this field matters any longer, except false. */
   ignores(field: string): boolean {
-    return this.meanings.size === 0 && (this.values.get(field)?.size ?? 0) > maxOutcomeValues;
+    return this.meanings.size === 0 && (this.ofUpdates.get(field)?.size ?? 0) > maxOutcomeValues;
   }
 
   apply(event: LooseEvent): LooseEvent {
@@ -34,7 +35,7 @@ export class UnreadFieldFilter {
     let meaning: ErrorMeaning = 'ok';
     for (const [field, value] of Object.entries(unreadFields)) {
       const stated = this.meaningOf(event.f, field, value);
-      if (stated === undefined && this.keeps(field, value)) kept.push([field, value]);
+      if (stated === undefined && this.keeps(event.f, field, value)) kept.push([field, value]);
       if (meaning === 'ok') meaning = stated ?? 'ok';
     }
     const rest = kept.length === 0 ? plain : { ...plain, unreadFields: Object.fromEntries(kept) as UnreadFields };
@@ -57,10 +58,12 @@ export class UnreadFieldFilter {
     return exact !== undefined || value === false ? meaning : 'ok';
   }
 
-  private keeps(field: string, value: Flag): boolean {
-    const values = this.values.get(field) ?? new Set();
-    if (values.size > maxOutcomeValues) return value === false;
-    this.values.set(field, values.add(value));
+  private keeps(f: string, field: string, value: Flag): boolean {
+    const known = isQuery(f) ? this.ofQueries : this.ofUpdates;
+    const values = known.get(field) ?? new Set();
+    if (values.size > maxOutcomeValues || (this.ofUpdates.get(field)?.size ?? 0) > maxOutcomeValues)
+      return value === false;
+    known.set(field, values.add(value));
     return true;
   }
 }

@@ -3,6 +3,7 @@ import type { Columns } from '../history/columns.ts';
 import { isQuery } from '../history/formats/operation-names.ts';
 import { OK } from '../history/history.ts';
 import type { Flag, Value } from '../history/operation.ts';
+import { saysApplied } from '../history/placeholders.ts';
 import { canonical } from '../history/tables/values.ts';
 import { maxOutcomeValues } from '../history/unread-fields.ts';
 import { valueFoundBy, valueWrittenBy } from './register-values.ts';
@@ -22,6 +23,19 @@ const zeroValues: ReadonlySet<string> = new Set(['null', '""', '0', 'false', '[]
 
 /** As with the statuses 200 and 201. A field with more values that go with an effect is unrelated. */
 const maxSuccessValues = 2;
+/** Any value is doubtful if this many operations have it, and none of them shows an effect while others do. */
+const minOpsWithoutEffect = 3;
+
+/** A request with such an HTTP status may or may not have taken effect. */
+export const isServerError = (value: Flag): boolean => Number(value) >= 500 && Number(value) < 600;
+
+const isClientError = (value: Flag): boolean => /^4\d\d(?:$| )/.test(String(value));
+
+/** No rows, or a word. Names of nodes and ids have digits, and latencies are positive. */
+function looksLikeRefusal(value: Flag): boolean {
+  if (typeof value === 'boolean') return true;
+  return /\d/.test(String(value)) ? Number(value) <= 0 : !saysApplied(value);
+}
 
 /** A failed operation is in no group, because its type already says that it had no effect. */
 export function doubtfulGroups(history: Columns, initial: Value): Group[] {
@@ -36,24 +50,32 @@ export function doubtfulGroups(history: Columns, initial: Value): Group[] {
     const values = new Set(groups.map(({ value }) => value));
     const count = groups.flatMap(({ ops }) => ops).length;
     const isEverywhere = values.size === 1 && count === completed.length;
-    const isOutcome = mayBeOutcomes([...values], count);
+    // A count of rows varies among queries, and still holds the outcome of updates.
+    const ofUpdates = groups.filter(({ name }) => !isQuery(name));
+    const areOutcomes = { query: mayBeOutcomes(groups, count), update: mayBeOutcomes(ofUpdates, count) };
     return groups.filter((group) => {
       const { name, value, ops, outOf } = group;
-      if (isSuccess(group)) return false;
+      const isOutcome = areOutcomes[isQuery(name) ? 'query' : 'update'];
       const isMiss = isQuery(name) && ops.every((op) => zeroValues.has(foundBy(op)));
+      if (isOutcome && !isEverywhere && isServerError(value)) return isMiss || !isQuery(name);
+      if (isSuccess(group)) return false;
       // Every compare-and-set of a short history can have failed, and every read can have missed.
       if (value === false) return !isEverywhere || name === 'cas' || (isMiss && groups.length === 1);
-      const siblings = groups.filter((other) => other.name === name);
-      if (!isOutcome || siblings.filter(isSuccess).length > maxSuccessValues) return false;
-      if (isQuery(name) && !isMiss) return false;
-      if (ops.length < outOf) return siblings.length <= Math.max(maxSuccessValues + 1, outOf / 2);
-      return !isEverywhere && (name === 'cas' || (isMiss && foundBy(ops[0]!) !== 'null'));
+      if (!isOutcome || (isQuery(name) && !isMiss)) return false;
+      const successes = groups.filter((other) => other.name === name && isSuccess(other)).length;
+      const standsOut = ops.length >= minOpsWithoutEffect && successes > 0;
+      const isSuspect = successes <= maxSuccessValues && (standsOut || looksLikeRefusal(value));
+      if (!isSuspect && !isClientError(value)) return false;
+      if (ops.length < outOf) return true;
+      if (isMiss) return !isEverywhere && foundBy(ops[0]!) !== 'null';
+      return name === 'cas' ? !isEverywhere : typeof value === 'number' && values.size > 1;
     });
   });
 }
 
 /** Outcomes are few, have no fractions and, unless there are only a handful, repeat. `count` is that of the responses. */
-function mayBeOutcomes(values: readonly Flag[], count: number): boolean {
+function mayBeOutcomes(groups: readonly Group[], count: number): boolean {
+  const values = [...new Set(groups.map(({ value }) => value))];
   const limit = Math.min(maxOutcomeValues, Math.max(maxOutcomeValues / 2, count / 2));
   return values.length <= limit && values.every((value) => typeof value !== 'number' || Number.isInteger(value));
 }

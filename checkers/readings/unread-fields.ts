@@ -4,7 +4,7 @@ import { isQuery } from '../history/formats/operation-names.ts';
 import { ABSENT, FAILED, type History, OK } from '../history/history.ts';
 import { excused } from '../verdict.ts';
 import { withUnknownOutcomes } from './doubtful-operations.ts';
-import { doubtfulGroups, type Group } from './outcome-fields.ts';
+import { doubtfulGroups, type Group, isServerError } from './outcome-fields.ts';
 import { initialValueOf, type ReadObject, type SecondReading, type Violation } from './second-reading.ts';
 
 /** Each costs a check. With more, all doubtful outcomes are unknown instead. */
@@ -14,8 +14,8 @@ const maxReadings = 32;
 const successors = new WeakMap<History, () => SecondReading | undefined>();
 
 /**
- * The outcome of a doubtful read is unknown, and so is that of an update with false. Any other value may as well be the
- * name of a node, so it explains a violation only if the history is legal when its updates had no effect.
+ * The outcome of a doubtful read is unknown, and so is that of an update with false or a server error. Any other value
+ * may be unrelated, so it explains a violation only if the history is legal when its updates had no effect.
  */
 export function withoutUnreadFields(
   history: History,
@@ -31,7 +31,7 @@ export function withoutUnreadFields(
     successors.set(reading.history, () => undefined);
     return reading;
   };
-  const unknown = groups.filter(({ name, value }) => value === false || isQuery(name));
+  const unknown = groups.filter(({ name, value }) => value === false || isServerError(value) || isQuery(name));
   const updates = groups.filter((group) => !unknown.includes(group));
   const choices = choicesOf(updates)?.slice(unknown.length === 0 ? 1 : 0);
   if (updates.length === 0 || choices === undefined) return withUnknown(groups);

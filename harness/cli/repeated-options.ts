@@ -5,7 +5,7 @@ import { UsageError } from '../support/errors.ts';
 import { type Args, texts } from './command.ts';
 
 /** Positionals and options that accumulate when repeated. For all others, the last value wins. */
-const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option', 'accept'];
+const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option', 'accept', 'map-error'];
 /** Those that accumulate only in one command. */
 const accumulatingIn: Readonly<Record<string, readonly string[]>> = {
   race: ['ignore', 'disable'],

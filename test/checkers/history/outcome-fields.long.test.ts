@@ -149,6 +149,32 @@ test.for<[string, Fields]>([
   }),
 );
 
+test.for<[object[], string]>([
+  [[{ ms: 12 }, { ms: 9 }, { ms: 7 }], 'violation'],
+  [[{ host: 'n1' }, { host: 'n2' }, { host: 'n1' }], 'violation'],
+  [[{ status: 200 }, { status: 201 }, { status: 200 }], 'violation'],
+  [[{ status: 504 }, { status: 504 }, { status: 200 }], 'undecided'],
+  [[{ status: 'ok' }, { status: 'conflict' }, {}], 'undecided'],
+])('a stale read among three operations with %j is %s', ([[first, second, third], expected]) => {
+  const events = [...call('write', 1, 1, first), ...call('write', 2, 2, second), ...call('read', null, 1, third)];
+  expect(verdictOf(events).kind).toBe(expected);
+});
+
+test('a count of rows holds the outcome of writes, although it varies among reads', () => {
+  const reads = Array.from({ length: 12 }, (_, rows) => call('read', null, 1, { rows })).flat();
+  const events = [...call('write', 1, 1, { rows: 1 }), ...reads, ...call('write', 2, 2, { rows: 0 }), ...reads];
+  expect(verdictOf(events).kind).toBe('undecided');
+});
+
+test('a value that all deletes have may be a refusal', () => {
+  const events = [
+    ...call('write', 1, 1, { rows: 1 }),
+    ...call('delete', null, null, { rows: 0 }),
+    ...call('read', null, 1),
+  ];
+  expect(verdictOf(events).kind).toBe('undecided');
+});
+
 describe('a checker without a model', () => {
   const append = (element: number, more: object) =>
     call('txn', [['append', 'x', element]], [['append', 'x', element]], more);

@@ -12,6 +12,11 @@ test('uses the last value of a repeated option and warns', () => {
   expect(warnings).toEqual(['warning: --seed was given 2 times; using the last value: 2']);
 });
 
+test('keeps every --map-error', () => {
+  const given = { 'map-error': ['write.status=409=fail', 'write.status=412=fail'] };
+  expect(settle(given)).toEqual({ args: given, warnings: [] });
+});
+
 test('uses the typed number, although the parser turns --nodes 3 --nodes 1 into 4', () => {
   expect(settle({ nodes: 4 }, '--nodes', '3', '--nodes=1')).toEqual({
     args: { nodes: 1 },
