@@ -1,7 +1,6 @@
 import type { AnyModel } from '../models/model.ts';
 import { models } from '../models/models.ts';
 import { guardModel } from '../user-model/guarded-model.ts';
-import { loadModel } from '../user-model/load.ts';
 
 /** How another thread loads a model, since functions cannot be sent between threads. */
 export type ModelSource =
@@ -17,6 +16,7 @@ export function sourceOf(model: AnyModel, url: string | undefined): ModelSource 
 
 export async function modelFrom(source: ModelSource): Promise<AnyModel> {
   if (source.kind === 'name') return models.get(source.name)!;
+  const { loadModel } = await import('../user-model/load.ts');
   const loaded = await loadModel(source.url);
   if (loaded.kind === 'refused') throw new Error(loaded.why);
   return guardModel(loaded.model);

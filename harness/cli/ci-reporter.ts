@@ -1,8 +1,6 @@
 import { appendFileSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
-import { junitOf } from '../report/ci/junit.ts';
-import { markdownOf } from '../report/ci/markdown.ts';
-import { type CiResults, tally } from '../report/ci/results.ts';
+import type { CiResults } from '../report/ci/results.ts';
 import { WorkflowCommands } from '../report/ci/workflow-commands.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { type Args, logToStderr } from './command.ts';
@@ -54,17 +52,20 @@ export class CiReporter {
     const junit = this.#junit;
     const summary = this.#summary;
     const jobSummary = this.#jobSummary;
-    if (junit !== undefined) await attempt(() => junit.write(junitOf(results)));
-    if (summary !== undefined) await attempt(() => summary.write(summaryFor(summary.path, results, noun)));
+    if (junit !== undefined)
+      await attempt(async () => junit.write((await import('../report/ci/junit.ts')).junitOf(results)));
+    if (summary !== undefined) await attempt(async () => summary.write(await summaryFor(summary.path, results, noun)));
     if (jobSummary !== undefined)
-      await attempt(() => appendFileSync(jobSummary, summaryFor(jobSummary, results, noun)), false);
+      await attempt(async () => appendFileSync(jobSummary, await summaryFor(jobSummary, results, noun)), false);
     await this.#commands?.annotate(results);
     return outcomeKind;
   }
 }
 
 /** Other commands in the same step may have used some of the space. */
-function summaryFor(path: string, results: CiResults, noun: string): string {
+async function summaryFor(path: string, results: CiResults, noun: string): Promise<string> {
+  const { markdownOf } = await import('../report/ci/markdown.ts');
+  const { tally } = await import('../report/ci/results.ts');
   const usedBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   const outcome = tally(
     results.cases.map(({ verdict }) => verdict),

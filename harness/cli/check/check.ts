@@ -28,7 +28,6 @@ import { formatCheckedFile } from './print.ts';
 import { type PropertyCheck, propertyCheckOf } from './property-check.ts';
 import type { ReadSettings } from './read.ts';
 import { readingOf, readingOptions } from './reading-options.ts';
-import { checksWithoutModel } from './run-checks.ts';
 
 /** `faultline check FILE…`: checks histories recorded by faultline or another tool, sequentially in one process. */
 export const check: Command = {
@@ -231,4 +230,8 @@ async function withInferredModel(args: Args, file: string): Promise<Args> {
     if (model !== undefined) return { ...args, model };
   }
   return args;
+}
+
+async function checksWithoutModel(path: string, args: Args): Promise<readonly PropertyCheck[]> {
+  return (await import('./run-checks.ts')).checksWithoutModel(path, args);
 }
