@@ -105,10 +105,19 @@ const maxUnguardedLength = 10_000;
  */
 export async function check(by: CustomModel, history: History, options: CheckOptions = {}): Promise<CheckResult> {
   requireModelAndHistory(by, history);
+  return await checkReading(by, history, options, (models.get(by.name) as unknown) === by);
+}
+
+/** A second reading may vary a built-in model, which then needs no guards either. */
+async function checkReading(
+  by: CustomModel,
+  history: History,
+  options: CheckOptions,
+  isBuiltIn: boolean,
+): Promise<CheckResult> {
   const model = toModel(by);
   const startedMs = monotonicMs();
   const deadlineMs = startedMs + (options.timeLimitMs ?? Number.POSITIVE_INFINITY);
-  const isBuiltIn = models.get(model.name) === model;
   const trusted = isBuiltIn && history.length <= maxUnguardedLength;
   const checkLaws = isBuiltIn ? undefined : (await import('./user-model/laws.ts')).findLawViolation;
   const pace = new TimeSlicer({ deadlineMs, onSigint: options.onSigint, trusted });
@@ -121,7 +130,7 @@ export async function check(by: CustomModel, history: History, options: CheckOpt
     return confirmed(
       result,
       second,
-      await check(second.model ?? by, second.history, forSecondReading(options, result)),
+      await checkReading(second.model ?? by, second.history, forSecondReading(options, result), isBuiltIn),
     );
   } catch (error) {
     if (!(error instanceof ModelFailure || error instanceof Interrupted)) throw error;

@@ -1,6 +1,7 @@
 import { shownOperation } from '../../models/optional-members.ts';
 import type { StuckSearch } from '../attempt.ts';
 import type { Subproblem } from '../procedure.ts';
+import { isOpaque } from '../procedures.ts';
 import type { ClassTable } from '../search/class-table.ts';
 import { REFUSED } from '../search/transitions.ts';
 import type { InSteps } from '../turns.ts';
@@ -8,7 +9,7 @@ import { maxPending } from './dead-end.ts';
 import { type Decider, prepareSearch } from './decider.ts';
 import { capitalised, describe, listed, mention } from './describe.ts';
 import { type Explanation, sortedUnion } from './explanation.ts';
-import { withoutLookAhead } from './states.ts';
+import { maxIndeterminateToSearch, withoutLookAhead } from './states.ts';
 
 const maxChanges = 2;
 const maxOtherStates = 2;
@@ -102,6 +103,7 @@ export function* explainBlocked(
 function* searchAgain(subproblem: Subproblem, decider: Decider): InSteps<StuckSearch | undefined> {
   const prepared = prepareSearch(subproblem, withoutLookAhead);
   if (prepared === undefined) return undefined;
+  if (!isOpaque(subproblem.model) && prepared.window.unknown.length > maxIndeterminateToSearch) return undefined;
   const { search, end } = yield* decider.search(prepared, {
     reductions: withoutLookAhead,
     budget: Number.POSITIVE_INFINITY,

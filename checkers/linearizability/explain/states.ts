@@ -26,6 +26,9 @@ export const exhaustive: Reductions = { ...withoutLookAhead, unobservable: false
 /** With more indeterminate operations than this, trying every subset would take too long. */
 const maxIndeterminate = 6;
 
+/** With more than this, a search for all states only uses up its budget. */
+export const maxIndeterminateToSearch = 200;
+
 /** Parts up to this size are searched from the start for their possible final states. */
 const maxSearchedOps = 20_000;
 
@@ -68,6 +71,7 @@ function* blockedIn(subproblem: Subproblem, decider: Decider): InSteps<StatesAtE
   yield;
   if (everything === undefined) return undefined;
   const orUnnoticed = everything.window.unknown.length > maxIndeterminate && subproblem.model.effect !== undefined;
+  if (!orUnnoticed && everything.window.unknown.length > maxIndeterminateToSearch) return undefined;
   const reductions = orUnnoticed ? withoutLookAhead : exhaustive;
   const prepared = orUnnoticed ? prepareSearch(subproblem, reductions)! : everything;
   yield;
