@@ -9,15 +9,18 @@ export class Notes {
     this.history = history;
   }
 
-  /** `describe` is called only for the first note of a kind. It returns the message and the operation concerned. */
-  add(kind: string, describe: () => readonly [what: string, op: number]): void {
+  /** `describe` is called only for the first note of a kind. It returns the message and the operation concerned, if any. */
+  add(kind: string, describe: () => readonly [what: string, op?: number]): void {
     const known = this.kinds.get(kind);
     if (known !== undefined) {
       known.count++;
       return;
     }
     const [message, op] = describe();
-    this.kinds.set(kind, { first: `${message} (index ${this.history.index(op)})`, count: 1 });
+    this.kinds.set(kind, {
+      first: op === undefined ? message : `${message} (index ${this.history.index(op)})`,
+      count: 1,
+    });
   }
 
   details(): { readonly notes?: readonly string[] } {

@@ -117,7 +117,9 @@ async function printPlan({ request, terminal }: CampaignSettings): Promise<void>
     else print(shellCommand(commandOfJob(plan)));
   logToStderr(`${counted(runs.length, 'run')} of ${shellCommand(command)}`);
   if (isTimed)
-    logToStderr('the search has a budget of time, so it may execute fewer runs or more, and it adapts its walks');
+    logToStderr(
+      'the search has a budget of time, so it may execute fewer runs or more, and it adapts its sequences of faults',
+    );
   if (scope !== undefined && needsTrial(request))
     logToStderr('the campaign will measure the system, and fit the times, the load and the speed to it');
 }

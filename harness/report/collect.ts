@@ -14,6 +14,7 @@ import {
   processOfName,
   textOf,
 } from './data/operations.ts';
+import { withDrawnTimes } from './drawn-times.ts';
 import { describeMessages, messagesIn } from './feed/messages.ts';
 
 /** A history in the form that the page displays. */
@@ -40,15 +41,9 @@ export interface CollectOptions {
 const defaultMaxOperations = 1_000_000;
 const maxInvolvedTextLength = 4_000;
 
-/** The spacing of events in a history without reliable times. */
-const untimedStepNs = 1e6;
-
-/** The time at which the page shows an invocation. */
-export const invokedNsOf = (history: History, op: number): number =>
-  history.timed ? history.invokedNs[op]! : history.invokedAt[op]! * untimedStepNs;
-
 /** Converts a history to columns for the page. Linear in the number of operations. */
-export function collectHistoryData(history: History, options: CollectOptions = {}): HistoryData {
+export function collectHistoryData(recorded: History, options: CollectOptions = {}): HistoryData {
+  const history = withDrawnTimes(recorded);
   const { involved, maxOperations = defaultMaxOperations, phaseAt } = options;
   const kept = keptOf(history, maxOperations, involved);
   const texts = new TextTable();
@@ -57,7 +52,6 @@ export function collectHistoryData(history: History, options: CollectOptions = {
   const counts = new Counter();
   const gaveUp = gaveUpOf(history);
   const isHttp = hasRequests(history);
-  const timeOf = (position: number, ns: number): number => (history.timed ? ns : position * untimedStepNs);
 
   const ints = (): Int32Array<ArrayBuffer> => new Int32Array(kept.length).fill(none);
   const columns = {
@@ -82,7 +76,7 @@ export function collectHistoryData(history: History, options: CollectOptions = {
   let endNs = 0;
   for (let op = 0; op < history.length; op++) {
     const invokedAt = history.invokedAt[op]!;
-    const invokedNs = invokedNsOf(history, op);
+    const invokedNs = history.invokedNs[op]!;
     const outcome = history.outcome[op]!;
     const f = history.names.get(history.f[op]!);
     const phase = history.phase(op) ?? phaseAt?.(invokedNs);
@@ -94,12 +88,11 @@ export function collectHistoryData(history: History, options: CollectOptions = {
       : givenUpRow === undefined
         ? none
         : history.givenUp.at[givenUpRow]!;
-    const ns = hasResponse
+    const completedNs = hasResponse
       ? history.completedNs[op]!
       : givenUpRow === undefined
         ? none
         : history.givenUp.ns[givenUpRow]!;
-    const completedNs = completedAt === none ? none : timeOf(completedAt, ns);
     endNs = Math.max(endNs, invokedNs, completedNs);
     if (kept[row] !== op) continue;
 
@@ -128,13 +121,13 @@ export function collectHistoryData(history: History, options: CollectOptions = {
     if (isHttp) columns.label[row] = texts.code(requestLabel(history.operation(op)));
     row++;
   }
-  const notes = faultEvents(history).map(({ position, ...note }) => ({ ...note, time: timeOf(position, note.time) }));
+  const notes = faultEvents(history).map(({ position: _, ...note }) => note);
   return {
     operations: { length: kept.length, columns, texts: texts.all },
     counts: counts.all(),
     total: history.length,
     notes,
-    endNs: history.named.reduce((latest, { position, time }) => Math.max(latest, timeOf(position, time)), endNs),
+    endNs: history.named.reduce((latest, { time }) => Math.max(latest, time), endNs),
   };
 }
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
+import { progressTestFault } from '../../nemesis/minority.ts';
 import { currentDiagnosis } from '../diagnosis/diagnose.ts';
 import { factsOf } from '../diagnosis/run-facts.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
@@ -15,6 +16,7 @@ import { bandsOf } from './data/bands.ts';
 import { type FeedView, linkedOperations } from './data/feed.ts';
 import type { Report } from './data/report.ts';
 import { withDiagnosis } from './diagnosed.ts';
+import { untimedNote, withDrawnTimes } from './drawn-times.ts';
 import { explainerOf } from './explainer.ts';
 import { feedViewsOf } from './feed/views.ts';
 import { readIssueFacts } from './issue/read-facts.ts';
@@ -33,21 +35,22 @@ export async function readRunFiles(directory: string): Promise<Report> {
   const requests = recordOf(files.requests, await readRequests(directory), problems);
   const read = await readRunHistory(join(directory, files.history));
   problems.push(...read.problems);
-  const { verdict, ...more } = withDiagnosis(read.history, storedVerdict, {
+  const history = withDrawnTimes(read.history);
+  const { verdict, ...more } = withDiagnosis(history, storedVerdict, {
     explain: await explainerOf(run),
     run,
     observations,
     schedule: await readActions(directory),
   });
-  const feeds = feedViewsOf(read.history, verdict?.findings ?? [], verdict?.diagnosis?.operations);
-  const collected = collectHistoryData(read.history, collectOptions(run, verdict, feeds));
+  const feeds = feedViewsOf(history, verdict?.findings ?? [], verdict?.diagnosis?.operations);
+  const collected = collectHistoryData(history, collectOptions(run, verdict, feeds));
   const diagnosis = verdict?.diagnosis;
   const issue = more.issue && { ...more.issue, ...(await readIssueFacts(directory, run?.nodes ?? [], problems)) };
   return assemble({
     ...more,
     ...(issue && { issue }),
     feeds,
-    orders: linearizationsOf(read.history, verdict, collected.operations),
+    orders: linearizationsOf(history, verdict, collected.operations),
     similar: diagnosis === undefined ? [] : await similarFailures(directory, diagnosis.kind),
     ...(existsSync(join(directory, files.schedule)) ? { replay: replayCommand(directory) } : {}),
     title: run === undefined ? basename(directory) : `${run.system} · ${run.workload} · ${run.nemesis}`,
@@ -55,7 +58,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
     verdict,
     problems,
     collected,
-    ...(await readInspection(directory, { run, verdict, history: read.history, observations, requests })),
+    ...(await readInspection(directory, { run, verdict, history, observations, requests })),
   });
 }
 
@@ -77,11 +80,12 @@ export async function readDiagnosedRun(
 }
 
 /** Builds the report of an imported history, for `faultline check`. */
-export function reportOfHistory(history: History, title: string, storedVerdict: VerdictRecord): Report {
+export function reportOfHistory(imported: History, title: string, storedVerdict: VerdictRecord): Report {
+  const history = withDrawnTimes(imported);
   const { verdict, ...more } = withDiagnosis(history, storedVerdict, { run: undefined, schedule: undefined });
   const feeds = feedViewsOf(history, storedVerdict.findings, verdict?.diagnosis?.operations);
   const collected = collectHistoryData(history, collectOptions(undefined, verdict, feeds));
-  const problems = history.timed ? [] : [untimed];
+  const problems = history.timed ? [] : [untimedNote];
   return assemble({
     title,
     run: undefined,
@@ -96,8 +100,6 @@ export function reportOfHistory(history: History, title: string, storedVerdict: 
     similar: [],
   });
 }
-
-const untimed = 'this history has missing or non-monotonic times: its events are drawn in order, 1 ms apart';
 
 interface Parts
   extends Pick<
@@ -129,7 +131,10 @@ function assemble({ collected, problems, ...parts }: Parts): Report {
     ...(parts.verdict?.findings ?? []),
     ...(parts.isolation ? [parts.isolation] : []),
   ]);
-  return { ...parts, levels, problems, operations, total, counts, bands: bandsOf(notes, endNs), endNs };
+  const bands = bandsOf(notes, endNs);
+  const progressTest = parts.run && bands.find(({ fault }) => fault === progressTestFault);
+  const report = { ...parts, levels, problems, operations, total, counts, bands, endNs };
+  return progressTest === undefined ? report : { ...report, progressTestNs: progressTest.startNs };
 }
 
 function collectOptions(

@@ -25,6 +25,7 @@ import {
 } from '../support/terminal.ts';
 import { briefLine } from './brief.ts';
 import { paragraphsOf } from './data/explanation.ts';
+import { describeNemesis } from './data/faults.ts';
 import { checkersOf, describeSuccesses, formatOptions } from './data/header.ts';
 import { undecidedReasonsOf } from './data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from './data/unusual-responses.ts';
@@ -246,7 +247,7 @@ function describeSetup(run: RunRecord): string {
   const bugs = run.bugs.length === 0 ? '' : ` · bug ${run.bugs.join(', ')}`;
   const { system, workload, nemesis, environment, nodes, seed } = run;
   const tested = [system, ...formatOptions(run)].join(' ');
-  const setup = `${tested} · ${workload} · ${nemesis} · ${environment} · ${counted(nodes.length, 'node')}`;
+  const setup = `${tested} · ${workload} · ${describeNemesis(nemesis)} · ${environment} · ${counted(nodes.length, 'node')}`;
   return `${setup} · seed ${seed}${bugs} · ${describeSuccesses(run.operations)}`;
 }
 

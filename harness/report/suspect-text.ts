@@ -4,12 +4,7 @@ import { type Doubt, isSuspect } from '../store/doubts.ts';
 import type { VerdictRecord } from '../store/run-record.ts';
 import { shellCommand } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
-
-const meanings = {
-  suspect: 'the system looked wrong, but the run has no proof',
-  blind: 'a fault or a check missed the system',
-  thin: 'the run tested too little',
-} as const;
+import { doubtMeanings } from './data/undecided.ts';
 
 /** The class of an undecided run, and the story of a suspect. */
 export function doubtLines(verdict: VerdictRecord | undefined): string[] {
@@ -23,7 +18,7 @@ export function doubtLines(verdict: VerdictRecord | undefined): string[] {
     unserved.flatMap(({ subject }) => subject ?? []),
   );
   return [
-    `${first.class} (${first.kind}): ${meanings[first.class]}`,
+    `${first.class} (${first.kind}): ${doubtMeanings[first.class]}`,
     ...(story.length > 0 ? ['', ...story] : []),
     ...(settling.length > 0 ? ['', 'One of these lines in the system file settles it:', ...settling] : []),
   ];

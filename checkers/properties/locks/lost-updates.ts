@@ -117,7 +117,9 @@ export function lostUpdates(options: LostUpdatesOptions = {}): Checker {
     }
     noteUnansweredFinalReads(history, spec.reads, notes);
     if (updates === 0 && vacuous === 'pass' && history.length > 0)
-      notes.add('vacuous', () => ['nothing was updated, so lost updates were not checked', history.length - 1]);
+      notes.add('vacuous', () => [
+        'nothing was updated with lease-read and lease-write, so lost updates were not checked',
+      ]);
     const details = { updates, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return { verdict: updates === 0 && vacuous === 'undecided' ? undecided('nothing was updated') : pass, details };

@@ -30,6 +30,7 @@ export function describePace(pace: Pace): string {
       ? `start ${inSeconds(fast?.startMs ?? 0)}`
       : `failover ${inSeconds(fast.failoverMs)}`;
   const why = fast === undefined ? whyNotFaster : fastTime + fastRate;
-  const speed = `speed ${(fast ?? base).speed}${why === undefined ? '' : ` (${why})`}`;
-  return oneLine(`measured ${figures.join(', ')}; ${speed}`);
+  const { speed } = fast ?? base;
+  const clocks = `the nodes' clocks run ${speed === 1 ? 'at normal speed' : `${speed} times as fast`}`;
+  return oneLine(`measured ${figures.join(', ')}; ${clocks}${why === undefined ? '' : ` (${why})`}`);
 }

@@ -1,4 +1,5 @@
 import { dirname, relative } from 'node:path';
+import { doubtMeanings } from '../../report/data/undecided.ts';
 import {
   type Cell,
   type FailureGroup,
@@ -177,8 +178,9 @@ export function undecidedLines(runs: readonly RunDot[], reportOf: ReportOf, maxR
   const open = runs.filter(({ verdict }) => verdict === 'undecided' || verdict === 'interrupted');
   return byReason(open, maxReasons, (run, count) => {
     const [first] = run.doubts ?? [];
+    const doubt = first === undefined ? '' : `, ${first.class} (${first.kind}): ${doubtMeanings[first.class]}`;
     return [
-      `${run.verdict}: ${counted(count, 'run')}${first === undefined ? '' : `, ${first.class} (${first.kind})`}`,
+      ...wrapText(`${run.verdict}: ${counted(count, 'run')}${doubt}`, width),
       ...exampleLines(run, count, reportOf(run.id)),
     ];
   });

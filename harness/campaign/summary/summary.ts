@@ -142,11 +142,10 @@ function factsOfPass(record: CampaignRecord, maxLines: number): string[] {
 /** The notes of a finding are in its report, and the others would bury it. */
 function factsBesideProblems(record: CampaignRecord): string[] {
   const { length } = notesOf(record);
-  const gaps = untestedIn(record).length;
-  const rest = [...(gaps === 0 ? [] : [counted(gaps, 'gap')]), ...(length === 0 ? [] : [counted(length, 'note')])];
   return [
     ...totalLines(record, 3),
-    ...(rest.length === 0 ? [] : labelled('note', `${rest.join(' and ')} on the page`)),
+    ...untestedLines(untestedIn(record), 4),
+    ...(length === 0 ? [] : labelled('note', `${counted(length, 'note')} on the page`)),
   ];
 }
 

@@ -1,6 +1,7 @@
 import type { RunRecord } from '../../store/run-record.ts';
 import { virtualEnvironment } from '../../store/virtual-time.ts';
 import type { Report } from './report.ts';
+import { isSetupMistake } from './undecided.ts';
 
 export interface SuggestedCommand {
   readonly what: string;
@@ -11,6 +12,8 @@ export interface SuggestedCommand {
 export function commandsOf({ run, replay, verdict }: Pick<Report, 'run' | 'replay' | 'verdict'>): SuggestedCommand[] {
   if (run === undefined || run.command.length === 0) return [];
   const repeat = { what: 'Repeat the run', command: run.command };
+  if (verdict?.verdict === 'undecided' && verdict.coverage.some(isSetupMistake))
+    return [{ ...repeat, what: 'Apply the remedy above, then repeat the run' }];
   const longer = longerRunCommand(run);
   if (verdict?.verdict === 'undecided' && longer !== undefined)
     return [{ what: isSlow(run) ? 'Run longer, at a higher rate' : 'Run longer', command: longer }, repeat];

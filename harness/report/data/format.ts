@@ -1,6 +1,7 @@
 import type { Value } from '../../../checkers/history/operation.ts';
 import { describeTransaction, isTransaction } from '../../diagnosis/describe-transaction.ts';
 import { type Row, textOf } from './operations.ts';
+import { hasRightToLeft } from './right-to-left.ts';
 
 /** Formats an operation compactly: `write x 17`, `read x → 17`, `cas x [1,2] → false`, `reads x: 17, writes 3 to y`. */
 export function formatOperation(row: Row): string {
@@ -9,10 +10,13 @@ export function formatOperation(row: Row): string {
   if (steps !== undefined) return `${describeTransaction(steps, row.outcome === 'ok')}${formatNonSuccess(row)}`;
   const watcher = /^(subscribe|watch)$/.test(row.f) ? /"watcher":(\d+)/.exec(row.input ?? '')?.[1] : undefined;
   if (watcher !== undefined && row.outcome === 'ok') return `watcher ${watcher} ${describeWatching(row)}`;
-  const subject = row.key === undefined ? row.f : `${row.f} ${row.key}`;
+  const subject = row.key === undefined ? row.f : `${row.f} ${delimited(row.key)}`;
   const argument = row.input === undefined || (isRead(row) && row.input === 'null') ? '' : ` ${row.input}`;
   return `${subject}${argument}${formatResponse(row)}`;
 }
+
+/** Without quotes, a right-to-left key and the value after it would read as one phrase. */
+const delimited = (key: string): string => (hasRightToLeft(key) && !/^["[{]/.test(key) ? JSON.stringify(key) : key);
 
 /**
  * The executed steps of a transaction, or else the requested ones. Undefined if the text is truncated or not a

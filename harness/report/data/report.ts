@@ -29,6 +29,8 @@ export interface Report {
   readonly total: number;
   readonly counts: Counts;
   readonly bands: readonly Band[];
+  /** When the progress test of a simulated run began its faults. */
+  readonly progressTestNs?: number;
   readonly endNs: number;
   /** The fault and leadership intervals of the nodes. */
   readonly spans: readonly NodeSpan[];

@@ -7,6 +7,13 @@ import { setting } from '../../support/settings.ts';
 import { keysNotPassed } from './explanation.ts';
 import type { Report } from './report.ts';
 
+/** What each class of doubt means. */
+export const doubtMeanings = {
+  suspect: 'the system looked wrong, but the run has no proof',
+  blind: 'a fault or a check missed the system',
+  thin: 'the run tested too little',
+} as const;
+
 /** The evidence that a run lacks, and how to get it. */
 export interface UndecidedReasons {
   readonly missing: readonly string[];
@@ -37,6 +44,12 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
 }
 
 const blocking: readonly ConditionKind[] = ['completed', 'ready', 'understood'];
+
+const ofSetup: readonly ConditionKind[] = ['fault-trigger', 'understood', 'mock-calls'];
+
+/** Whether the check points to a mistake in the system file or the command, which no longer run or idle machine mends. */
+export const isSetupMistake = ({ ok, kind, cause, doubt }: CoverageCheck): boolean =>
+  !ok && (ofSetup.includes(kind) || cause === 'unused service' || doubt === 'outside-server');
 
 const longer = (): string =>
   `Run longer, or with more load: ${setting('time-limit')}, ${setting('rate')}, ${setting('concurrency')}.`;

@@ -4,6 +4,7 @@ import { isWrongAtAnySpeed } from '../../diagnosis/failures/rank.ts';
 import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import { setting } from '../../support/settings.ts';
+import { isSetupMistake } from './undecided.ts';
 
 const consequences = {
   pass: 'The run tested less than was requested.',
@@ -17,6 +18,7 @@ export function overloadOf(
   run: Pick<RunRecord, 'reads'> | undefined,
 ): { what: string; advice: string } | undefined {
   if (diagnosis !== undefined && run?.reads !== 'eventual' && isWrongAtAnySpeed(diagnosis.kind)) return undefined;
+  if (verdict === 'undecided' && coverage.some(isSetupMistake)) return undefined;
   const check = coverage.find(({ cause }) => cause === 'overload');
   return (
     check && {

@@ -1,7 +1,6 @@
 import { FAILED, type History } from '../../../checkers/history/history.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
 import type { WatcherMessage } from '../../../system-under-test/contract/watch.ts';
-import { invokedNsOf } from '../collect.ts';
 import type { FeedDelivery, FeedWitness, FeedWrite } from '../data/feed.ts';
 import { lowerBound, outcomes } from '../data/operations.ts';
 import { beforeAll, type Change, changesOf, type FeedIndex, startOf, valueAt } from './feed-index.ts';
@@ -40,7 +39,7 @@ export const radius = 4;
 
 const linkOf = (history: History, op: number) => ({
   operation: history.index(op),
-  atNs: invokedNsOf(history, op),
+  atNs: history.invokedNs[op]!,
   node: history.node(op),
 });
 

@@ -1,4 +1,5 @@
-import { counted } from '../../support/format.ts';
+import type { ConditionKind, CoverageCheck } from '../../store/conditions.ts';
+import { describeProgressTest, describeProof } from '../data/faults.ts';
 import type { Report } from '../data/report.ts';
 import { Evidence } from './evidence.tsx';
 
@@ -8,33 +9,39 @@ export function FairTest({ report }: { readonly report: Report }) {
   if (checks.length === 0) return null;
   const missing = checks.filter(({ ok }) => !ok);
   const shortfalls = [...missing, ...checks.filter(({ declared }) => declared)];
-  const faults = report.run?.faults ?? [];
-  const injections = faults.reduce((sum, fault) => sum + fault.injections, 0);
-  const proven = faults.reduce((sum, fault) => sum + fault.proven, 0);
   const summary =
     shortfalls.length === 0
-      ? `Yes: ${injections === 0 ? 'no faults were requested' : `${proven} of ${counted(injections, 'fault')} proven to have taken effect`}, and operations of every kind succeeded.`
+      ? `Yes: ${describeProof(report)}, and operations of every kind succeeded.`
       : `${missing.length === 0 ? 'Yes, with declared behavior' : 'Not entirely'}: ${shortfalls.map(({ what }) => what).join('; ')}.`;
   return (
     <section aria-labelledby="fair">
       <h2 id="fair">Was this a fair test?</h2>
       <p class={shortfalls.length === 0 ? '' : 'unproven'}>{summary}</p>
+      {report.progressTestNs !== undefined && <p>{describeProgressTest(report.progressTestNs)}</p>}
       <details open={shortfalls.length > 0}>
         <summary>Checks and measurements</summary>
         <ul class="checks">
-          {checks.map(({ name, ok, declared, what }) => (
-            <li key={name}>
-              <span class={ok && !declared ? 'proven' : 'unproven'}>
-                {!ok ? 'not met' : declared ? 'declared' : 'met'}
-              </span>{' '}
-              {what}
+          {checks.map((check) => (
+            <li key={check.name}>
+              <span class={markOf(check) === 'met' ? 'proven' : 'unproven'}>{markOf(check)}</span> {check.what}
             </li>
           ))}
         </ul>
-        {faults.map((fault) => (
+        {report.run?.faults.map((fault) => (
           <Evidence key={fault.name} fault={fault} />
         ))}
       </details>
     </section>
   );
+}
+
+/** These are recorded only if something fell short. */
+const warnings: readonly ConditionKind[] = ['rate', 'response-size', 'answered-requests', 'invariant-checks'];
+
+/** `ok` says only that a check does not prevent a pass. */
+function markOf({ ok, declared, kind, count, cause }: CoverageCheck): string {
+  if (!ok) return 'not met';
+  if (declared) return 'declared';
+  if (count === 0 || kind === 'skipped-faults') return 'not tested';
+  return cause !== undefined || warnings.includes(kind) ? 'warning' : 'met';
 }

@@ -68,7 +68,7 @@ function whyOf({ blocked, refusals, why }: Explanation, operations: Operations):
   if (blocked === none) return why;
   const row = rowOf(operations, blocked);
   const when = row.completedNs ?? row.invokedNs;
-  return `${seconds(when)} client ${row.processName} ${formatOperation(row)}: ${refusals.join(', or ') || 'no linearization explains it'}`;
+  return `${seconds(when)} client ${row.processName} ${formatOperation(row)}: ${refusals.join(', or ') || 'no order of the operations explains it'}`;
 }
 
 /** Draws operations as text bars in real-time order, with links into the timeline. */

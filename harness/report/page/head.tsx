@@ -1,12 +1,12 @@
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
-import { formatList } from '../../diagnosis/grammar.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import type { UnusualResponse, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
+import { describeFaults } from '../data/faults.ts';
 import { recordOf } from '../data/fields.ts';
 import { checkersOf, describeSuccesses, describeWorkloads } from '../data/header.ts';
 import type { Report } from '../data/report.ts';
-import { undecidedReasonsOf } from '../data/undecided.ts';
+import { doubtMeanings, undecidedReasonsOf } from '../data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from '../data/unusual-responses.ts';
 import { mergedNotes, notesOf, overloadOf } from '../data/warnings.ts';
 import { Buttons } from './first-screen/buttons.tsx';
@@ -41,9 +41,9 @@ export function Head({ report }: { readonly report: Report }) {
         {report.run?.companions !== undefined && (
           <p class="sentence">{`In the same cluster: ${describeWorkloads(report.run.companions)}.`}</p>
         )}
+        {kind === 'undecided' && <UndecidedDetails report={report} />}
         {overload !== undefined && <p class="sentence problems">{`Warning: ${overload.what}. ${overload.advice}`}</p>}
         {diagnosis !== undefined && <Buttons report={report} diagnosis={diagnosis} />}
-        {kind === 'undecided' && <UndecidedDetails report={report} />}
         {remarks.length > 0 && (
           <ul class="problems">
             {remarks.map((problem) => (
@@ -62,7 +62,7 @@ export function Head({ report }: { readonly report: Report }) {
         </section>
       )}
       {diagnosis !== undefined && <Violation report={report} diagnosis={diagnosis} />}
-      {diagnosis !== undefined && <OtherFailures diagnosis={diagnosis} />}
+      {diagnosis !== undefined && <OtherFailures report={report} diagnosis={diagnosis} />}
       {diagnosis !== undefined && notes.length > 0 && (
         <details class="notes">
           <summary>{counted(notes.length, 'note')} on this run</summary>
@@ -115,10 +115,8 @@ function headlineOf({ verdict }: Report): string {
 function sentenceOf({ verdict, run, counts }: Report): string {
   if (verdict === undefined) return 'This report shows the data recorded up to that point.';
   if (verdict.verdict !== 'pass') return verdict.why;
-  const faults = (run?.faults ?? []).filter(({ injections }) => injections > 0);
-  const injected = faults.reduce((sum, { injections }) => sum + injections, 0);
-  const underFaults =
-    injected === 0 ? '' : `, under ${counted(injected, 'fault')}: ${formatList(faults.map(({ name }) => name))}`;
+  const faults = describeFaults({ run, verdict });
+  const underFaults = faults === undefined ? '' : `, under ${faults}`;
   return `${describeSuccesses(counts)}, verified by ${counted(checkersOf(verdict, run).length, 'checker')}${underFaults}.${describeFeed(verdict)}`;
 }
 
@@ -133,7 +131,11 @@ function UndecidedDetails({ report }: { readonly report: Report }) {
   const [first] = report.verdict === undefined ? [] : report.verdict.doubts;
   return (
     <div class="open-questions">
-      <p>{first === undefined || first.class === 'thin' ? 'Missing evidence:' : `Doubts (${first.class}):`}</p>
+      <p>
+        {first === undefined || first.class === 'thin'
+          ? 'Missing evidence:'
+          : `Doubts (${first.class}: ${doubtMeanings[first.class]}):`}
+      </p>
       <ul>
         {missing.map((what) => (
           <li key={what}>{what}</li>

@@ -1,15 +1,12 @@
 import { outcomes } from '../data/operations.ts';
 import { useColours } from './colours.ts';
+import { stateNamesOf } from './state-names.ts';
 import type { FaultRow } from './timeline/fault-rows.ts';
 
 export function Legend(props: { readonly faultRows: readonly FaultRow[]; readonly violation: boolean }) {
   const colours = useColours();
-  const bars = props.faultRows.flatMap((row) => row.bars);
-  const colourOf = new Map(bars.map(({ what }) => [what, colours.fault(what)]));
-  // A node that is down may also have crashed, or have been stopped with SIGTERM.
-  const ways = new Set(bars.flatMap(({ what, label = what }) => (what === 'killed' ? [label] : [])));
-  const names: Readonly<Record<string, string>> = { 'cut off': 'partitioned', killed: [...ways].join(' or ') };
-  if (props.faultRows.some(({ leaderIntervals }) => leaderIntervals.length > 0)) colourOf.set('leader', colours.leader);
+  const names = stateNamesOf(props.faultRows.flatMap((row) => row.bars));
+  const hasLeader = props.faultRows.some(({ leaderIntervals }) => leaderIntervals.length > 0);
   return (
     <ul class="legend" aria-label="Colours">
       {outcomes.map((outcome) => (
@@ -22,11 +19,16 @@ export function Legend(props: { readonly faultRows: readonly FaultRow[]; readonl
           <span class="dot violation" /> part of the violation
         </li>
       )}
-      {[...colourOf].map(([what, background]) => (
+      {[...names].map(([what, name]) => (
         <li key={what}>
-          <span class={what === 'leader' ? 'dot line' : 'dot'} style={{ background }} /> {names[what] ?? what}
+          <span class="dot" style={{ background: colours.fault(what) }} /> {name}
         </li>
       ))}
+      {hasLeader && (
+        <li>
+          <span class="dot line" style={{ background: colours.leader }} /> leader
+        </li>
+      )}
     </ul>
   );
 }

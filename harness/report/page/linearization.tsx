@@ -16,6 +16,7 @@ export function Linearization({ report: { orders } }: { readonly report: Report 
   return (
     <section aria-labelledby="order">
       <h2 id="order">Linearization order</h2>
+      <p class="muted">An order in which the operations could have taken effect, one at a time.</p>
       {orders.length > 1 && (
         <label>
           key{' '}

@@ -2,6 +2,7 @@ import { render } from 'preact';
 import { unpackReport } from '../data/report.ts';
 import { App } from './app.tsx';
 import { readEmbeddedData } from './embedded.ts';
+import { isolatePhrases } from './isolate-phrases.tsx';
 import { openOn } from './timeline/state.ts';
 import { openingViewOf } from './timeline/time-range.ts';
 import './base.css';
@@ -10,6 +11,7 @@ import './transactions.css';
 import './feed.css';
 import './definitions.css';
 
+isolatePhrases();
 const page = document.getElementById('page')!;
 readEmbeddedData()
   .then((data) => {

@@ -16,6 +16,9 @@ const pauseMs = 1000;
 /** Time for a resumed node to process the requests that it received during the pause. */
 const backlogMs = 500;
 
+const unsentRemedy =
+  'if it starts with a read, which needs a majority too, try a write of one request; or check by hand that a write to a node without a majority does not count as failed';
+
 /** False if faultline derived the outcome from the state of the connection, without a rule or function of the user. */
 export function isDecidedByUser({ connections }: System, outcome: Outcome): boolean {
   if (outcome.kind === 'ok') return true;
@@ -56,7 +59,8 @@ export async function lostMajorityIsUnknown(trial: Trial, { cluster }: RunningCl
     .exchange(['write', key, 1], target, { withinMs: giveUpMs })
     .finally(() => each((node) => capabilityOf(cluster, 'processes').resume(node)));
   if (outcome.kind !== 'fail') return undefined;
-  if (!isDecidedByUser(trial.system, outcome)) return new NotTried(`the write was not sent: ${outcome.error}`);
+  if (!isDecidedByUser(trial.system, outcome))
+    return new NotTried(`the write was not sent: ${outcome.error} (remedy: ${unsentRemedy})`);
   // A rule may replace the text of the response.
   const reply = response === undefined ? outcome.error : describeResponse(response, trial.system.redact);
   const isTimeout = origin.status > 0 && /time[ds]?[ _-]?out|deadline/i.test(`${outcome.error} ${reply}`);

@@ -228,6 +228,7 @@ describe('search', () => {
     ['writ', [0, 3, 4]],
     ['f:write key:y outcome:unknown', [4]],
     ['process:1', [1, 3, 5]],
+    ['client:1', [1, 3, 5]],
     ['index:4', [1]],
     ['value:17', [0, 1]],
     ['outcome:failed', [3]],
@@ -237,6 +238,32 @@ describe('search', () => {
     ['nothing-like-this', []],
   ])('%j', (query, rows) => {
     expect([...search(operations, query)]).toEqual(rows);
+  });
+
+  const writes = [
+    ['new', 'a b'],
+    ['New York', 'a'],
+    ['New York City', 'b'],
+    ['1', 'say "hi"'],
+    [1, 'f:write'],
+  ] as const;
+  const spaced = collect(
+    writes.flatMap(([key, value]) =>
+      (['invoke', 'ok'] as const).map((type) => ({ process: 0, type, f: 'write', key, value })),
+    ),
+  );
+  test.each([
+    ['key:"new york"', [1]],
+    ['key:New York', [1]],
+    ['key:New York City value:b', [2]],
+    ['key:new value:"a b"', [0]],
+    ['"a b"', [0]],
+    ['"f:write"', [4]],
+    ['key:"1"', [3]],
+    ['key:1', [4]],
+    [String.raw`value:"say \"hi\""`, [3]],
+  ])('with spaces and quotes: %s', (query, rows) => {
+    expect([...search(spaced.operations, query)]).toEqual(rows);
   });
 });
 

@@ -32,6 +32,14 @@ test.each(['clients', 'nodes'] as const)('by %s: every operation has a lane, and
   );
 });
 
+test('a few clients have a lane each, even if they never overlap', () => {
+  const events = [0, 1, 2].flatMap((process) =>
+    (['invoke', 'ok'] as const).map((type) => ({ process, type, f: 'read' })),
+  );
+  const { operations, endNs } = collectHistoryData(historyOf(events));
+  expect([...byClient(operations, endNs).laneOf]).toEqual([0, 1, 2]);
+});
+
 test('the lanes of a node hold the operations it served, below its fault row', () => {
   const { operations, endNs } = sample(3, 8);
   const spans = ['n2', 'n1'].map((node) => ({ node, state: 'killed' as const, fromNs: 0, toNs: 1, text: 'killed' }));
@@ -86,6 +94,7 @@ test('the timeline state survives a round trip through the URL, for any key or s
       rows: fc.constantFrom('clients', 'nodes'),
       search: fc.string({ unit: 'grapheme' }),
       key: fc.option(fc.string({ unit: 'grapheme' }), { nil: undefined }),
+      words: fc.option(fc.string({ unit: 'grapheme' }), { nil: undefined }),
       operation: fc.option(fc.nat(), { nil: undefined }),
       stretch: fc.option(fc.tuple(ns, fc.integer({ min: 1, max: 1e12 })), { nil: undefined }),
     })

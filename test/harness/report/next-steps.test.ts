@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { commandsOf } from '../../../harness/report/data/commands.ts';
+import { overloadOf } from '../../../harness/report/data/warnings.ts';
 import { similarFailures } from '../../../harness/report/similar-failures.ts';
+import { condition } from '../../../harness/store/conditions.ts';
 import { files } from '../../../harness/store/names.ts';
 import { sampleRun, sampleVerdict } from '../store/sample-run.ts';
 import { sampleDiagnosis } from './sample-diagnosis.ts';
@@ -56,6 +58,16 @@ describe('commands', () => {
     expect(offered({ run: slow, verdict: undecided })[0]).toBe(
       'run --workload set --rate 100 --time-limit 20s --seed 7',
     );
+  });
+
+  test('an unmatched trigger is blamed on neither the time limit nor an overload', () => {
+    const short = run('--time-limit', '15s');
+    const busy = { ...condition('rate'), ok: true, what: 'the CPUs were busy', cause: 'overload' } as const;
+    const unmatched = { ...condition('fault-trigger', 'kill'), ok: false, what: 'no line', cause: 'missed' } as const;
+    const undecided = sampleVerdict({ verdict: 'undecided', coverage: [busy, unmatched] });
+    expect(offered({ run: short, verdict: undecided })).toEqual(['run --workload set --time-limit 15s']);
+    expect(overloadOf(undecided, short)).toBeUndefined();
+    expect(overloadOf({ ...undecided, coverage: [busy] }, short)?.what).toBe(busy.what);
   });
 
   test('an imported history has none', () => {

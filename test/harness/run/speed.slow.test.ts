@@ -94,7 +94,7 @@ describe.runIf(canTrace)('on fast clocks', () => {
   test('a search measures its system before the first run', async () => {
     const flags = '--for 1ms --time-limit 3s --speed 2 --option defect=loss'.split(' ');
     const { code, stdout, stderr } = await faultline('campaign', ...server, ...flags);
-    expect(stderr).toMatch(/^measured start [\d.]+ s, restart [\d.]+ s, .*; speed 2$/m);
+    expect(stderr).toMatch(/^measured start [\d.]+ s, restart [\d.]+ s, .*; the nodes' clocks run 2 times as fast$/m);
     expect(code, stdout).toBe(1);
   });
 });

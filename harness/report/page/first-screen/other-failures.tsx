@@ -1,8 +1,8 @@
-import { formatTime } from '../../../diagnosis/grammar.ts';
-import type { Diagnosis } from '../../../store/diagnosis.ts';
+import { Story } from './story.tsx';
+import type { ViolationProps } from './violation.tsx';
 
 /** The other kinds of violation in the run, each with its story. */
-export function OtherFailures({ diagnosis: { otherFailures = [] } }: { readonly diagnosis: Diagnosis }) {
+export function OtherFailures({ report, diagnosis: { otherFailures = [] } }: ViolationProps) {
   if (otherFailures.length === 0) return null;
   return (
     <section class="card" aria-labelledby="also">
@@ -13,9 +13,7 @@ export function OtherFailures({ diagnosis: { otherFailures = [] } }: { readonly 
             {headline}
             {isRestatement && ' (the same operations)'}
           </summary>
-          <pre class="crash-trace">
-            {story.map(({ atNs, text }) => `${formatTime(atNs)}  ${text}`).join('\n') || kind}
-          </pre>
+          {story.length === 0 ? <p>{kind}</p> : <Story lines={story} progressTestNs={report.progressTestNs} />}
         </details>
       ))}
     </section>

@@ -1,5 +1,6 @@
 import { ticks } from '../view.ts';
 import { captionOf, histogram, histogramHeight, histogramPlotOf } from './histogram.ts';
+import { legendOf } from './legend.ts';
 import { clamp, type Plot, xAt } from './plot.ts';
 import { baseLine, laneHeight, leaderHeight, padding, rowOf } from './row.ts';
 import type { Box, PictureContent, Scene, Text } from './shapes.ts';
@@ -59,9 +60,12 @@ export function sceneOf(subject: PictureContent, width: number): Scene {
     y += height + rowGap;
   }
   texts.push(...axis(plot, y + baseLine));
+  const legend = legendOf(subject, boxes, width, y + laneHeight);
+  boxes.push(...legend.boxes);
+  texts.push(...legend.texts);
   return {
     width,
-    height: y + laneHeight,
+    height: legend.bottom,
     boxes,
     texts: texts.filter(({ text }) => text !== ''),
     ...(lens && { lens }),

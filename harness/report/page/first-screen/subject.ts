@@ -1,5 +1,6 @@
 import type { Diagnosis, StoryLine } from '../../../store/diagnosis.ts';
 import { type Anomaly, anomalyOf } from '../../data/anomaly.ts';
+import { describeNemesis } from '../../data/faults.ts';
 import { formatOperation } from '../../data/format.ts';
 import { formatOptions } from '../../data/header.ts';
 import { none, type Row, rowOf, rowOfIndex } from '../../data/operations.ts';
@@ -11,7 +12,7 @@ export function subjectLine({ run, title }: Report): string {
   if (run === undefined) return title;
   const bugs = run.bugs.length === 0 ? [] : [`planted bug ${run.bugs.join(', ')}`];
   const tested = [run.system, ...formatOptions(run)].join(' ');
-  return [tested, run.workload, run.nemesis, run.environment, `seed ${run.seed}`, ...bugs].join(' · ');
+  return [tested, run.workload, describeNemesis(run.nemesis), run.environment, `seed ${run.seed}`, ...bugs].join(' · ');
 }
 
 export interface ExplainedAnomaly extends Anomaly {

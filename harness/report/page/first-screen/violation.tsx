@@ -43,7 +43,7 @@ export function Violation({ report, diagnosis }: ViolationProps) {
       <div class="told">
         <div>
           <h2 id="story">{titleOf(diagnosis)}</h2>
-          <Story lines={story} names={namesIn(anomaly)} />
+          <Story lines={story} names={namesIn(anomaly)} progressTestNs={report.progressTestNs} />
           <Cause reproduction={report.issue?.reproduction} />
         </div>
         {anomaly !== undefined && <Transactions anomaly={anomaly} />}

@@ -1,9 +1,12 @@
 import { none, type Operations } from '../../data/operations.ts';
 import type { LaneAssignment } from './strips.ts';
 
+/** So many lanes fit at their full height. */
+const maxOwnLanes = 20;
+
 /**
- * Assigns each process a lane for its lifetime, and reuses the lane after the process retires. The height therefore
- * stays constant although a worker gets a new process number after every indeterminate operation.
+ * Assigns each process a lane for its lifetime. If there are many, a lane is reused after its process retires, so the
+ * height stays constant although a worker gets a new process number after every indeterminate operation.
  */
 export function byClient(operations: Operations, runEndNs: number): LaneAssignment {
   const { columns, length } = operations;
@@ -51,7 +54,7 @@ function assignLanes(spans: readonly Lifetime[]): { number: number; ofProcess: R
   const firstProcess: number[] = [];
   const lanes = new Map<number, number>();
   for (const { process, startNs, endNs } of spans) {
-    const free = freeAtNs.findIndex((at) => at <= startNs);
+    const free = spans.length <= maxOwnLanes ? -1 : freeAtNs.findIndex((at) => at <= startNs);
     const lane = free === -1 ? freeAtNs.length : free;
     freeAtNs[lane] = endNs;
     firstProcess[lane] ??= process;

@@ -45,9 +45,9 @@ export function Details({ row, report: { run, verdict }, inspection }: DetailsPr
           ([name, text]) => text !== undefined && [<dt key={`${name}?`}>{name}</dt>, <dd key={name}>{text}</dd>],
         )}
       </dl>
-      {row.key !== undefined && key === undefined && (
-        <button type="button" onClick={() => goTo({ key: row.key })}>
-          only this key
+      {row.key !== undefined && (
+        <button type="button" onClick={() => goTo({ key: key === row.key ? undefined : row.key })}>
+          {key === row.key ? 'all keys' : 'only this key'}
         </button>
       )}{' '}
       {inspection.logs.some(({ node }) => node === row.node) && (

@@ -1,5 +1,6 @@
 import { formatOperation } from '../../data/format.ts';
 import { failed, ok, rowOf, unknown } from '../../data/operations.ts';
+import { isolated } from '../../data/right-to-left.ts';
 import { fitText } from './fit-text.ts';
 import { labelWidth, nsAt, type Scene, scrolledFrom, xOf, yOf } from './scene.ts';
 import { firstEndingAt, type Lane, nextEndingAt, type Strip } from './strips.ts';
@@ -94,7 +95,7 @@ function bar(context: CanvasRenderingContext2D, scene: Scene, { from, to, top, h
   if (barWidth < minLabelWidth || height < 10) return;
   context.fillStyle = scene.colours.onBar;
   context.fillText(
-    fitText(formatOperation(rowOf(scene.operations, row)), barWidth - 6),
+    isolated(fitText(formatOperation(rowOf(scene.operations, row)), barWidth - 6)),
     left + 3,
     top + height / 2 + 0.5,
   );

@@ -1,9 +1,9 @@
-import { none, processLabel } from '../../data/operations.ts';
+import { lowerBound, processLabel } from '../../data/operations.ts';
 import { within } from '../canvas.ts';
 import { ticks } from '../view.ts';
 import { drawFaults } from './draw-faults.ts';
 import { drawLanes, drawRows, outlineRow } from './draw-lanes.ts';
-import { fitText } from './fit-text.ts';
+import { fitEnd } from './fit-text.ts';
 import { axisHeight, labelWidth, type Scene, scrolledFrom, xOf, yOf } from './scene.ts';
 import { firstEndingAt } from './strips.ts';
 
@@ -52,7 +52,6 @@ function drawAxis(context: CanvasRenderingContext2D, scene: Scene): void {
   }
 }
 
-/** Labels each client lane with the process that occupies it at the start of the view. */
 function drawLaneLabels(context: CanvasRenderingContext2D, scene: Scene): void {
   const { laneTops, laneHeight, faults, fixedHeight } = scene.layout;
   if (faults.some(({ top }) => top >= fixedHeight)) return; // node rows have their own labels
@@ -62,22 +61,19 @@ function drawLaneLabels(context: CanvasRenderingContext2D, scene: Scene): void {
   for (let lane = 0; lane < laneTops.length; lane += each) {
     const y = yOf(scene, laneTops[lane]!);
     if (y + laneHeight < scrolledFrom(scene) || y > scene.height) continue;
-    const process = processAt(scene, lane);
-    if (process === none) continue;
-    const label = fitText(processLabel(scene.operations, process), labelWidth - 10);
-    context.fillText(label, labelWidth - 8, y + laneHeight / 2);
+    context.fillText(fitEnd(laneLabel(scene, lane), labelWidth - 10), labelWidth - 8, y + laneHeight / 2);
   }
   context.textAlign = 'left';
 }
 
-function processAt(scene: Scene, lane: number): number {
-  let best = none;
-  let bestStart = Number.POSITIVE_INFINITY;
-  for (const strip of scene.layout.lanes[lane]!) {
-    const i = firstEndingAt(strip, scene.view.fromNs);
-    if (i >= strip.rows.length || strip.startNs[i]! >= bestStart) continue;
-    bestStart = strip.startNs[i]!;
-    best = scene.operations.columns.process[strip.rows[i]!]!;
-  }
-  return best;
+/** The process of a client lane at the start of the view, with a plus if another follows it within the view. */
+function laneLabel({ layout, view, operations }: Scene, lane: number): string {
+  const strips = layout.lanes[lane]!;
+  const firstRows = strips.flatMap((strip) => strip.rows[firstEndingAt(strip, view.fromNs)] ?? []);
+  const lastRows = strips.flatMap(({ rows, startNs }) => rows[lowerBound(startNs, view.toNs) - 1] ?? []);
+  const { process } = operations.columns;
+  const first = firstRows.length === 0 ? Math.max(...lastRows) : Math.min(...firstRows);
+  if (process[first] === undefined) return '';
+  const isShared = lastRows.some((row) => row > first && process[row] !== process[first]);
+  return `${processLabel(operations, process[first])}${isShared ? '+' : ''}`;
 }

@@ -5,15 +5,16 @@ import { CopyButton } from '../copy-button.tsx';
 interface ExchangesProps {
   readonly operation: number;
   readonly requests: StoredRequests | undefined;
+  readonly isSimulated: boolean;
 }
 
 /** The HTTP requests of one operation, with their responses. */
-export function Exchanges({ operation, requests }: ExchangesProps) {
+export function Exchanges({ operation, requests, isSimulated }: ExchangesProps) {
   const exchanges = requests?.operations.find((one) => one.operation === operation)?.exchanges ?? [];
   return (
     <div class="exchanges">
       <h3>Request and response</h3>
-      {exchanges.length === 0 && <p class="hint">{whyMissing(requests)}</p>}
+      {exchanges.length === 0 && <p class="hint">{whyMissing(requests, isSimulated)}</p>}
       {exchanges.map((exchange, at) => (
         <div key={`${operation} ${at}`}>
           <Message
@@ -51,7 +52,8 @@ function Message({ title, headers = {}, body }: MessageProps) {
   );
 }
 
-function whyMissing(requests: StoredRequests | undefined): string {
+function whyMissing(requests: StoredRequests | undefined, isSimulated: boolean): string {
+  if (requests === undefined && isSimulated) return 'A simulated run does not keep its requests.';
   if (requests === undefined) return 'Only runs with a violation keep their requests, and only those sent over HTTP.';
   if (requests.isPartial) return 'None is stored. This run kept only the requests nearest to the violation.';
   return 'No HTTP request was recorded for this operation.';

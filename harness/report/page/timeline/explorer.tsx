@@ -4,6 +4,7 @@ import { none, type Operations, rowOf, rowOfIndex } from '../../data/operations.
 import { search as rowsFound } from '../../data/query.ts';
 import type { Report } from '../../data/report.ts';
 import { Legend } from '../legend.tsx';
+import type { View } from '../view.ts';
 import { Canvas } from './canvas.tsx';
 import { byClient } from './client-lanes.ts';
 import { Details } from './details.tsx';
@@ -12,7 +13,7 @@ import { FaultsAsText } from './faults-as-text.tsx';
 import { Help } from './help.tsx';
 import { involvedRows } from './involved.ts';
 import { keysOf } from './key-choice.ts';
-import { layoutOf } from './layout.ts';
+import { type Layout, layoutOf } from './layout.ts';
 import { Matches } from './matches.tsx';
 import { Overview } from './overview.tsx';
 import { currentState, goTo, lacksTimeRange, show, useTimelineState } from './state.ts';
@@ -61,10 +62,11 @@ export function Explorer({ report, operations, inspection }: ExplorerProps) {
     if (next !== undefined) choose(next);
   };
   const stepInLane = (by: 1 | -1): void => {
-    if (selected === none) return;
-    let row = selected + by;
-    while (row >= 0 && row < operations.length && layout.laneOf[row] !== layout.laneOf[selected]) row += by;
-    if (row >= 0 && row < operations.length) choose(row);
+    const row =
+      selected === none || layout.laneOf[selected] === none
+        ? atEdge(viewOf(currentState(), endNs), operations, layout, by)
+        : nextInLane(layout, selected, by);
+    if (row !== none) choose(row);
   };
   const violationView = violationViewOf(report, operations, clients.endNs, involved);
   const showViolation = (): void => {
@@ -116,8 +118,19 @@ function neighbour(rows: Int32Array, selected: number, by: 1 | -1): number | und
   return rows.findLast((row) => row < selected) ?? rows.at(-1);
 }
 
+function nextInLane({ laneOf }: Layout, row: number, by: 1 | -1): number {
+  if (by === 1) return laneOf.indexOf(laneOf[row]!, row + 1);
+  return laneOf.subarray(0, row).lastIndexOf(laneOf[row]!);
+}
+
+/** The first operation that is shown from the start of the view on, or the last one up to its end. */
+function atEdge({ fromNs, toNs }: View, { columns }: Operations, { laneOf, endNs }: Layout, by: 1 | -1): number {
+  if (by === 1) return laneOf.findIndex((lane, row) => lane !== none && endNs[row]! >= fromNs);
+  return laneOf.findLastIndex((lane, row) => lane !== none && columns.invokedNs[row]! <= toNs);
+}
+
 /** A lane assignment that contains only these rows. */
-function onlyThese(rows: Int32Array, layout: ReturnType<typeof layoutOf>, endNs: Float64Array) {
+function onlyThese(rows: Int32Array, layout: Layout, endNs: Float64Array) {
   const laneOf = new Int32Array(layout.laneOf.length).fill(none);
   for (const row of rows) laneOf[row] = layout.laneOf[row]!;
   return { lanes: layout.lanes.length, laneOf, endNs };

@@ -9,6 +9,8 @@ export interface TimelineState {
   readonly search: string;
   /** Only the log of this node. */
   readonly log?: string | undefined;
+  /** The filter of the logs' lines. */
+  readonly words?: string | undefined;
   /** The invocation index of the selected operation. Without `fromNs`, the view zooms to that operation. */
   readonly operation?: number | undefined;
 }
@@ -21,7 +23,7 @@ export const linkTo = (operation: number): string => hashOf({ ...defaultState, o
 /** For `<a href>`: shows a time range. */
 export const linkToTime = (fromNs: number, toNs: number): string => hashOf({ ...defaultState, fromNs, toNs });
 
-export function hashOf({ fromNs, toNs, rows, key, search, operation, log }: TimelineState): string {
+export function hashOf({ fromNs, toNs, rows, key, search, operation, log, words }: TimelineState): string {
   const fields = new URLSearchParams();
   if (fromNs !== undefined) fields.set('from', inSeconds(fromNs));
   if (toNs !== undefined) fields.set('to', inSeconds(toNs));
@@ -30,6 +32,7 @@ export function hashOf({ fromNs, toNs, rows, key, search, operation, log }: Time
   if (search !== '') fields.set('search', search);
   if (operation !== undefined) fields.set('operation', String(operation));
   if (log !== undefined) fields.set('log', log);
+  if (words !== undefined) fields.set('words', words);
   return fields.size === 0 ? '#timeline' : `#${fields}`;
 }
 
@@ -51,12 +54,13 @@ export function parseHash(hash: string): TimelineState | undefined {
     rows: fields.get('rows') === 'nodes' ? 'nodes' : 'clients',
     key: fields.get('key') ?? undefined,
     log: fields.get('log') ?? undefined,
+    words: fields.get('words') ?? undefined,
     search: fields.get('search') ?? '',
     operation: number('operation'),
   };
 }
 
-const names = ['from', 'to', 'rows', 'key', 'search', 'operation', 'log'];
+const names = ['from', 'to', 'rows', 'key', 'search', 'operation', 'log', 'words'];
 
 /** Nanosecond precision, without trailing zeros. */
 const inSeconds = (ns: number): string => (Math.round(ns) / 1e9).toFixed(9).replace(/\.?0+$/, '');

@@ -3,8 +3,8 @@ import { count, counted, seconds } from '../../../support/format.ts';
 import type { NodeLog } from '../../data/inspection.ts';
 import { lowerBound } from '../../data/operations.ts';
 import { Scroll } from '../scroll.tsx';
-import { linkToTime } from './link.ts';
-import { goTo, useTimelineState } from './state.ts';
+import { defaultState, hashOf } from './link.ts';
+import { goTo, keepPlace, useTimelineState } from './state.ts';
 
 interface LogsProps {
   readonly logs: readonly NodeLog[];
@@ -23,14 +23,14 @@ const untimed = Number.MAX_SAFE_INTEGER;
 /** The logs of all nodes in the order of their arrival, scrolled to the selection. */
 export function Logs({ logs, fromNs, toNs }: LogsProps) {
   const node = useTimelineState((place) => place.log);
-  const [search, setSearch] = useState('');
+  const words = useTimelineState((place) => place.words);
   const [shown, setShown] = useState({ fromNs, toNs, offset: 0 });
   const list = useRef<HTMLOListElement>(null);
   const all = useMemo(() => merged(logs), [logs]);
   const lines = useMemo(() => {
-    const matches = matcherOf(search);
+    const matches = matcherOf(words ?? '');
     return all.filter(({ log, text }) => (node === undefined || log.node === node) && matches(text));
-  }, [all, node, search]);
+  }, [all, node, words]);
   const times = useMemo(() => Float64Array.from(lines, ({ atNs }) => atNs), [lines]);
   useLayoutEffect(() => {
     const timer = setTimeout(() => setShown({ fromNs, toNs, offset: 0 }), debounceMs);
@@ -40,17 +40,15 @@ export function Logs({ logs, fromNs, toNs }: LogsProps) {
   const next = lowerBound(times, shown.fromNs);
   const middle = Math.max(0, Math.min(lines.length - 1, next + shown.offset));
   const first = Math.max(0, middle - pageLines);
+  const linkToLine = (atNs: number): string =>
+    hashOf({ ...defaultState, fromNs: Math.max(0, atNs - aroundNs), toNs: atNs + aroundNs, log: node, words });
   const items = useMemo(
     () =>
       lines.slice(first, middle + pageLines).map(({ log, number, atNs, text }, at) => {
         const isDuring = atNs >= shown.fromNs && atNs - log.precisionNs <= shown.toNs;
         return (
           <li key={`${log.node} ${number}`} class={`${isDuring ? 'during' : ''} ${first + at === next ? 'next' : ''}`}>
-            {atNs === untimed ? (
-              <span>no time</span>
-            ) : (
-              <a href={linkToTime(Math.max(0, atNs - aroundNs), atNs + aroundNs)}>{seconds(atNs)}</a>
-            )}
+            {atNs === untimed ? <span>no time</span> : <a href={linkToLine(atNs)}>{seconds(atNs)}</a>}
             <span>{`${log.node}:${number}`}</span>
             <span>{text}</span>
           </li>
@@ -85,7 +83,8 @@ export function Logs({ logs, fromNs, toNs }: LogsProps) {
           type="text"
           aria-label="Filter the logs"
           placeholder="words to find, -words to hide"
-          onInput={(event) => setSearch(event.currentTarget.value)}
+          value={words ?? ''}
+          onInput={(event) => goTo({ words: event.currentTarget.value || undefined })}
         />
         <small>{counted(lines.length, 'line')}</small>
         <button type="button" disabled={first === 0} onClick={() => move(-pageLines)}>
@@ -121,7 +120,9 @@ function Limits({ logs }: Pick<LogsProps, 'logs'>) {
     <p class="hint">
       {logs.map(({ node, total, lines, clock }) => (
         <span key={node}>
-          <a href={`./${encodeURIComponent(node)}.log`}>{node}.log</a>
+          <a href={`./${encodeURIComponent(node)}.log`} onClick={keepPlace}>
+            {node}.log
+          </a>
           {lines.length < total && ` (${count(total - lines.length)} of ${count(total)} lines are left out)`}
           {clock === 'node' && ' (times by its own clock)'}{' '}
         </span>

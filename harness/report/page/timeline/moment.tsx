@@ -1,3 +1,4 @@
+import { virtualEnvironment } from '../../../store/virtual-time.ts';
 import { none, rowOf, rowOfIndex } from '../../data/operations.ts';
 import { Exchanges } from './exchanges.tsx';
 import type { ExplorerProps } from './explorer.tsx';
@@ -19,7 +20,13 @@ export function Moment({ report, operations, inspection }: ExplorerProps) {
   const toNs = row?.completedNs ?? fromNs;
   return (
     <div id="moment" class="moment">
-      {row && report.run && <Exchanges operation={row.index} requests={inspection.requests} />}
+      {row && report.run && (
+        <Exchanges
+          operation={row.index}
+          requests={inspection.requests}
+          isSimulated={report.run.environment === virtualEnvironment}
+        />
+      )}
       <Statuses statuses={inspection.statuses} spans={report.spans} atNs={toNs} />
       {inspection.logs.length > 0 && <Logs logs={inspection.logs} fromNs={fromNs} toNs={toNs} />}
     </div>

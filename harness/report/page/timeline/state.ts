@@ -79,9 +79,17 @@ function saveToHistory(): void {
   else if (hash !== (location.hash || hashOf(opening))) history.pushState(ownEntryMarker, '', hash);
 }
 
+/** Puts the state into the URL at once, so that the way back from another page leads to the timeline. */
+export function keepPlace(): void {
+  clearTimeout(historyTimer);
+  history.replaceState(ownEntryMarker, '', hashOf(state));
+}
+
+export const isInUrl = (): boolean => location.hash !== '' && parseHash(location.hash) !== undefined;
+
 /** Whether the user reached this state through a link or the initial URL. Returns true only once per arrival. */
 export function arrivedByLink(): boolean {
-  if (location.hash === '' || history.state === ownEntryMarker || parseHash(location.hash) === undefined) return false;
+  if (!isInUrl() || history.state === ownEntryMarker) return false;
   history.replaceState(ownEntryMarker, '', location.hash);
   return true;
 }

@@ -7,7 +7,7 @@ import { afterFirstScreen, allOperations } from '../all-operations.ts';
 import { readEmbeddedData } from '../embedded.ts';
 import { Explorer } from './explorer.tsx';
 import { Moment } from './moment.tsx';
-import { arrivedByLink, subscribe } from './state.ts';
+import { arrivedByLink, isInUrl, subscribe } from './state.ts';
 import './timeline.css';
 
 /**
@@ -32,6 +32,10 @@ export function Timeline({ report }: { readonly report: Report }) {
     arrive();
     return subscribe(arrive);
   }, []);
+  // After a reload or Back, the browser cannot restore the position, because the page is still empty by then.
+  useEffect(() => {
+    if (data !== undefined && isInUrl()) section.current!.scrollIntoView();
+  }, [data]);
 
   return (
     <section ref={section} id="timeline" class="timeline" aria-labelledby="timeline-title">
