@@ -3,7 +3,7 @@ import { ABSENT, type History } from '../history/history.ts';
 import { type Verdict, violation } from '../verdict.ts';
 import type { Budget } from './budget.ts';
 
-/** The details keep this many examples, but count all violations. */
+/** The details keep this many examples and the first of each further kind, but count all violations. */
 const maxExamples = 10;
 
 /** One violation of a property, with its evidence. */
@@ -44,7 +44,7 @@ export class Violations {
     this.total++;
     this.counts[kind] = (this.counts[kind] ?? 0) + 1;
     if (op !== ABSENT) this.affect(kind, op);
-    if (this.examples.length < maxExamples) this.examples.push({ kind, ...explain() });
+    if (this.examples.length < maxExamples || this.counts[kind] === 1) this.examples.push({ kind, ...explain() });
   }
 
   /** Marks the operation as affected by this kind of violation. */

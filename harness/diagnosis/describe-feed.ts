@@ -3,7 +3,7 @@ import type { Operation } from '../../checkers/history/history.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import { isList } from '../../checkers/history/tables/values.ts';
 import { field } from '../../checkers/properties/common/operation-fields.ts';
-import { formatKey, plainText } from './describe-transaction.ts';
+import { formatKey, plainText } from './describe-value.ts';
 
 const maxListed = 4;
 

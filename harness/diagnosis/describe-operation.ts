@@ -6,7 +6,8 @@ import { type Cut, findCutFormatError } from '../../checkers/properties/applicat
 import { tokenOf } from '../../checkers/properties/locks/lock-operations.ts';
 import { describeBatch, describeWatcher } from './describe-feed.ts';
 import { describePage, describeScan } from './describe-scan.ts';
-import { describeTransaction, formatKey, isTransaction, plainText } from './describe-transaction.ts';
+import { describeTransaction, isTransaction } from './describe-transaction.ts';
+import { formatKey, plainText, shortened } from './describe-value.ts';
 import { formatList } from './grammar.ts';
 
 /** `answer` replaces a raw response that is too verbose or not informative. */
@@ -31,7 +32,7 @@ export function describeOperation(operation: Operation, { answer }: DescribeOpti
   const request =
     describeFeedWrite(operation) ??
     (isPresent(key) ? undefined : keylessDescriptions[f]?.(input)) ??
-    requestDescriptions[f]?.(formatKey(key), input) ??
+    requestDescriptions[f]?.(isPresent(key) ? formatKey(key) : 'the object', input) ??
     ['calls', f, ...[key, input].filter(isPresent).map(plainText)].join(' ');
   const where = node === undefined ? '' : ` at ${node}`;
   return toSingleLine(`${client} ${request}${where}: ${answer ?? describeResponse(operation)}`);
@@ -51,6 +52,15 @@ const keylessDescriptions: Readonly<Record<string, (value: Value | undefined) =>
   'scan-prefix': (value) => describeScan('scan-prefix', value),
   'scan-range': (value) => describeScan('scan-range', value),
   read: () => 'reads',
+  get: () => 'reads',
+  write: (value) => `writes ${plainText(value)}`,
+  cas: (value) => describeSwap(value),
+  propose: (value) => `proposes ${plainText(value)}`,
+  acquire: () => 'acquires the lock',
+  renew: () => 'renews the lock',
+  release: () => 'releases the lock',
+  enqueue: (value) => `enqueues ${plainText(value)}`,
+  dequeue: () => 'dequeues',
   add: (value) => `adds ${plainText(value)}`,
   broadcast: (value) => `broadcasts ${plainText(value)}`,
 };
@@ -58,8 +68,7 @@ const keylessDescriptions: Readonly<Record<string, (value: Value | undefined) =>
 const requestDescriptions: Readonly<Record<string, (key: string, value: Value | undefined) => string>> = {
   read: (key) => `reads ${key}`,
   write: (key, value) => `writes ${plainText(value)} to ${key}`,
-  cas: (key, value) =>
-    `swaps ${plainText((value as readonly Value[])[0])} for ${plainText((value as readonly Value[])[1])} in ${key}`,
+  cas: (key, value) => `${describeSwap(value)} in ${key}`,
   propose: (key, value) => `proposes ${plainText(value)} for ${key}`,
   get: (key) => `reads ${key}`,
   lookup: (key) => `looks up ${key}`,
@@ -101,6 +110,9 @@ const requestDescriptions: Readonly<Record<string, (key: string, value: Value | 
   'get-plan': () => 'gets the plan',
 };
 
+const describeSwap = (pair: Value | undefined): string =>
+  `swaps ${isList(pair) ? pair.map(plainText).join(' for ') : plainText(pair)}`;
+
 /** `"to be or", "not to be"` */
 const texts = (value: Value | undefined): string =>
   isList(value) ? value.map(plainText).join(', ') : plainText(value);
@@ -116,10 +128,10 @@ const changes = (listed: Value | undefined, describe: (account: Value, amount: V
 const signed = (amount: Value | undefined): string =>
   typeof amount === 'number' && amount > 0 ? `+${amount}` : plainText(amount);
 
-function describeResponse(operation: Operation): string {
+export function describeResponse(operation: Operation): string {
   const { f, outcome, error, result, input, output } = operation;
-  if (outcome === 'unknown') return error === undefined ? 'no response' : `unknown (${plainText(error)})`;
-  if (outcome === 'failed') return error === undefined ? 'failed' : `failed (${plainText(error)})`;
+  if (outcome === 'unknown') return error === undefined ? 'no response' : `unknown (${describeError(error)})`;
+  if (outcome === 'failed') return error === undefined ? 'failed' : `failed (${describeError(error)})`;
   const page = f.startsWith('scan-') ? describePage(operation) : undefined;
   if (page !== undefined) return page;
   if (f === 'acquire' && typeof result !== 'number' && typeof result !== 'string') return 'refused';
@@ -133,6 +145,9 @@ function describeResponse(operation: Operation): string {
   if (f === 'idempotent-request' && result !== undefined)
     return field(result, 'inProgress') === true ? 'in progress' : plainText(field(result, 'reply'));
   if (f === 'job-status') return describeJobStatus(output);
+  const version = field(result, 'version');
+  if (version !== undefined && Object.keys(result ?? {}).length === 1)
+    return `${returnsValue.includes(f) ? plainText(output) : 'ok'} (version ${plainText(version)})`;
   if (result !== undefined) return plainText(result);
   if (f === 'acknowledge' && typeof output === 'boolean') return output ? 'removed' : 'too late';
   if (f === 'produce') return `offset ${plainText(output)}`;
@@ -145,6 +160,8 @@ function describeResponse(operation: Operation): string {
   // A user-defined operation without a result echoes its input.
   return f in requestDescriptions || plainText(output) === plainText(input) ? 'ok' : plainText(output);
 }
+
+const describeError = (error: Value): string => (typeof error === 'string' ? error : plainText(error));
 
 /** `finished, 2 effects, executed by worker1 and worker2` */
 function describeJobStatus(output: Value | undefined): string {
@@ -162,7 +179,7 @@ function describeBlocks(output: Value | undefined): string {
   const last = Array.isArray(blocks) ? (blocks.at(-1) as Value | undefined) : undefined;
   return last === undefined
     ? 'none'
-    : `block ${plainText(field(last, 'height'))} is ${plainText(field(last, 'hash')).slice(0, 8)}`;
+    : `block ${plainText(field(last, 'height'))} is ${String(field(last, 'hash')).slice(0, 8)}`;
 }
 
 function describeSnapshot(output: Value | undefined): string {
@@ -181,9 +198,5 @@ const field = (value: Value | undefined, name: string): Value | undefined =>
 /** A value can contain anything that a system returned, including whole lists. */
 const maxLineLength = 160;
 
-function toSingleLine(text: string): string {
-  const line = text.replaceAll(/\s*\n\s*/g, ' ').replaceAll(/\p{Cc}/gu, '�');
-  return line.length <= maxLineLength
-    ? line
-    : `${line.slice(0, maxLineLength / 2 + 20)} … ${line.slice(20 - maxLineLength / 2)}`;
-}
+const toSingleLine = (text: string): string =>
+  shortened(text.replaceAll(/\s*\n\s*/g, ' ').replaceAll(/\p{Cc}/gu, '�'), maxLineLength);

@@ -4,6 +4,7 @@ import type { History, Operation } from '../../checkers/history/history.ts';
 import { isEvaluation } from '../../checkers/history/named-events.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import { type Exchange, type Request, requestOf } from '../../checkers/properties/applications/invariants/requests.ts';
+import { shortened } from './describe-value.ts';
 
 const maxExchanges = 4;
 
@@ -48,6 +49,3 @@ const isEmpty = (value: Value | undefined): value is undefined =>
 /** Text as it is, and anything else as JSON. */
 export const valueText = (value: Value, maxLength: number): string =>
   shortened(typeof value === 'string' ? value : JSON.stringify(value), maxLength);
-
-const shortened = (text: string, maxLength: number): string =>
-  text.length <= maxLength ? text : `${text.slice(0, maxLength).replace(/\p{Cs}$/u, '')}…`;

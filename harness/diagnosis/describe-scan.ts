@@ -2,7 +2,7 @@ import type { Operation } from '../../checkers/history/history.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import { isList } from '../../checkers/history/tables/values.ts';
 import { field } from '../../checkers/properties/common/operation-fields.ts';
-import { plainText } from './describe-transaction.ts';
+import { plainText } from './describe-value.ts';
 
 /** `lists d0xa*`, or `continues d0xab up to d0xak`. */
 export function describeScan(f: string, input: Value | undefined): string | undefined {

@@ -1,4 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
+import { formatKey, plainText } from './describe-value.ts';
 import { formatList } from './grammar.ts';
 
 type Step = readonly [f: string, key: Value, value: Value];
@@ -43,11 +44,3 @@ function abbreviate(value: Value): string {
     .map(plainText)
     .join(', ')}`;
 }
-
-/** Formats a key, in quotes if it could be mistaken for a word of the sentence. */
-export const formatKey = (key: Value | undefined): string => quoted(plainText(key));
-
-export const quoted = (name: string): string => (/^\p{L}{2,}$/u.test(name) ? `"${name}"` : name);
-
-export const plainText = (value: Value | undefined): string =>
-  typeof value === 'string' ? value : JSON.stringify(value ?? null);

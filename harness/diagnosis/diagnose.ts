@@ -11,10 +11,11 @@ import type { FaultEpisode } from './fault-episodes.ts';
 import { faultEpisodesOf, hasEffect } from './fault-episodes.ts';
 import { type FoundFailure, firstFailureOf } from './found-failures.ts';
 import { diagnoseInvariant } from './invariant.ts';
-import { nearbyFaults } from './nearby-faults.ts';
+import { nearbyFaults, untilCause } from './nearby-faults.ts';
 import { opAt } from './operation-index.ts';
 import type { RunFacts } from './run-facts.ts';
 import { progressSentence, sentenceOf } from './sentence.ts';
+import { withShownTimes } from './shown-times.ts';
 import { withStoredStatements } from './statements.ts';
 import { storyOf } from './story.ts';
 import { histogramOf, windowOf } from './window.ts';
@@ -35,7 +36,8 @@ export function diagnose(failed: FailedRun): Diagnosis | undefined {
   }
 }
 
-export function diagnoseOrThrow({ history, findings, facts }: FailedRun): Diagnosis | undefined {
+export function diagnoseOrThrow({ history: given, findings, facts }: FailedRun): Diagnosis | undefined {
+  const history = withShownTimes(given);
   const first = firstFailureOf(findings, history);
   if (first === undefined) return undefined;
   const { failure, finding, others } = first;
@@ -64,9 +66,10 @@ function diagnoseFailure({ failure, finding }: FoundFailure, history: History, f
   const all = faultEpisodesOf(facts).filter(hasEffect);
   const testFaults = all.filter(({ isProgressTest }) => isProgressTest);
   const ofProgress = proof === undefined ? progressSentence(kind, testFaults, facts) : undefined;
-  const episodes =
-    ofProgress === undefined ? nearbyFaults(proof ?? endOfRun(facts), all, facts.nodes.length) : testFaults;
-  const story = storyOf({ failure, episodes, all }, history, facts);
+  const cause = untilCause(proof ?? endOfRun(facts));
+  const episodes = ofProgress === undefined ? nearbyFaults(cause, all, facts.nodes.length) : testFaults;
+  const precedesFaults = proof !== undefined && all.every(({ firstNs }) => firstNs > cause.toNs);
+  const story = storyOf({ failure, episodes, all: precedesFaults ? [] : all }, history, facts);
   const when = proof ? sentenceOf(proof, all, story, facts) : 'The failure was detected at the end of the run.';
   const anchorNs = proof?.toNs ?? story.faults[0]?.fromNs ?? facts.endNs;
   const cited = story.events.filter(({ role }) => role !== undefined).map(({ atNs }) => atNs);
@@ -101,7 +104,9 @@ const endOfRun = ({ nodes, endNs }: RunFacts): Proof => ({ fromNs: endNs, toNs: 
 function associationOf({ proof, affected }: Failure, episodes: readonly FaultEpisode[]): Association | undefined {
   if (proof === undefined || proof.nodes.length === 0 || affected.length === 0) return undefined;
   const requested = episodes.filter(({ isProgressTest }) => !isProgressTest);
-  const fault = requested.find(({ firstNs }) => firstNs <= proof.toNs)?.fault;
+  // A conflict of writes would otherwise be grouped by whichever faults its run happened to have.
+  const isConflict = proof.causedByNs !== undefined;
+  const fault = isConflict ? undefined : requested.find(({ firstNs }) => firstNs <= proof.toNs)?.fault;
   return {
     ...(fault !== undefined && requested.every((episode) => episode.fault === fault) && { fault }),
     nodes: proof.nodes.toSorted(),

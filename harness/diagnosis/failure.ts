@@ -16,6 +16,8 @@ export interface Proof {
   readonly fromNs: number;
   /** The first wrong one. */
   readonly toNs: number;
+  /** When the writes that contradict each other had ended, if a later read only revealed that. */
+  readonly causedByNs?: number;
   /** The nodes that took part. */
   readonly nodes: readonly string[];
   /** The node that showed the violation. */

@@ -23,6 +23,9 @@ const effectOf = ({ actions: [first] }: FaultEpisode): string =>
   definitionOf(defined(first, 'an episode has an action').kind).wording.state ??
   defined(first, 'an episode has an action').kind;
 
+/** Omits the time in which a violation only waited to be read. */
+export const untilCause = (proof: Proof): Proof => ({ ...proof, toNs: proof.causedByNs ?? proof.toNs });
+
 /** The faults that were active between the last correct observation and the first wrong one. */
 export const faultsDuring = ({ fromNs, toNs }: Proof, episodes: readonly FaultEpisode[]): FaultEpisode[] =>
   episodes.filter(({ firstNs, lastNs }) => firstNs <= toNs && lastNs >= fromNs);

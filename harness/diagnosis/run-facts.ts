@@ -8,6 +8,7 @@ import type { FaultSchedule } from '../store/schedule/schedule.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
 import type { Failure } from './failure.ts';
 import { momentOf } from './operation-index.ts';
+import { withShownTimes } from './shown-times.ts';
 import type { RecordedStatements } from './statements.ts';
 
 /** Adds what the run's driver knows about the cause of a failure. */
@@ -33,6 +34,7 @@ export interface RunFacts {
   readonly crashes?: Observations['crashes'] | undefined;
   readonly processes?: Observations['processes'] | undefined;
   readonly repeatedRequests?: Observations['repeatedRequests'];
+  readonly logs?: Observations['logs'];
   readonly explain?: Explainer | undefined;
   /** Known only to the process that performed the run. */
   readonly statements?: RecordedStatements | undefined;
@@ -45,11 +47,12 @@ export interface StoredRunInfo {
   readonly explain?: Explainer | undefined;
   readonly schedule: FaultSchedule | undefined;
   readonly observations?:
-    | Partial<Pick<Observations, 'statuses' | 'inspected' | 'crashes' | 'processes' | 'repeatedRequests'>>
+    | Partial<Pick<Observations, 'statuses' | 'inspected' | 'crashes' | 'processes' | 'repeatedRequests' | 'logs'>>
     | undefined;
 }
 
-export function factsOf(history: History, { run, schedule, observations, explain }: StoredRunInfo): RunFacts {
+export function factsOf(given: History, { run, schedule, observations, explain }: StoredRunInfo): RunFacts {
+  const history = withShownTimes(given);
   const phases = run?.phases ?? [];
   const ended = phases.map(({ startNs, endNs }) => endNs ?? startNs);
   const span = {
@@ -69,6 +72,7 @@ export function factsOf(history: History, { run, schedule, observations, explain
     crashes: observations?.crashes,
     processes: observations?.processes,
     repeatedRequests: observations?.repeatedRequests,
+    logs: observations?.logs,
     explain,
   };
 }

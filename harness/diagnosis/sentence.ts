@@ -3,7 +3,7 @@ import { describeActiveFault, describeFaultEnd, scenarioSuffix } from './describ
 import type { Proof } from './failure.ts';
 import { type FaultEpisode, faultKindOf, unrecordedOf } from './fault-episodes.ts';
 import { formatList, formatTime } from './grammar.ts';
-import { faultsDuring } from './nearby-faults.ts';
+import { faultsDuring, untilCause } from './nearby-faults.ts';
 import type { RunFacts } from './run-facts.ts';
 import type { Story } from './story.ts';
 
@@ -13,14 +13,16 @@ export function sentenceOf(
   { faults: shown, omittedLeaders }: Story,
   facts: RunFacts,
 ): string {
-  const { fromNs, toNs, node, isFirst } = proof;
-  const seen = `${isFirst ? 'First seen' : 'Seen'} at ${formatTime(toNs)}${node === undefined ? '' : ` on ${node}`}`;
+  const { fromNs, toNs, node, isFirst, causedByNs } = untilCause(proof);
+  const where = node === undefined ? '' : ` on ${node}`;
+  const caused = causedByNs === undefined ? '' : `. The writes that caused it had ended by ${formatTime(causedByNs)}`;
+  const seen = `${isFirst ? 'First seen' : 'Seen'} at ${formatTime(proof.toNs)}${where}${caused}`;
   if (facts.faultsUnknown) return `${seen}.`;
   const unrecorded = unrecordedOf(facts, episodes);
   if (episodes.length + unrecorded.length === 0) return `${seen}. No fault was injected.`;
   const started = unrecorded.filter((one) => one.fromNs <= toNs);
   if (started.length === 0 && episodes.every(({ firstNs }) => firstNs > toNs)) return `${seen}, before any fault.`;
-  const during = faultsDuring(proof, episodes);
+  const during = faultsDuring(untilCause(proof), episodes);
   const names = [
     ...Array.from(
       Map.groupBy(during, scenarioSuffix),

@@ -10,12 +10,13 @@ import type { Failure } from './failure.ts';
 import { type FaultEpisode, faultEpisodesOf, hasEffect } from './fault-episodes.ts';
 import { formatTime } from './grammar.ts';
 import { leaderLines } from './leader-lines.ts';
+import { logEventLines } from './log-event-lines.ts';
 import { withSameLine } from './nearby-faults.ts';
 import { momentOf, opAt } from './operation-index.ts';
 import { repeatLines } from './repeat-lines.ts';
 import type { RunFacts } from './run-facts.ts';
 
-/** Without the lines about leaders. */
+/** Without the lines about leaders and log events. */
 const maxLines = 16;
 /** The story of a run that fits into this many lines has all of its operations. */
 const maxLinesOfWholeRun = 12;
@@ -35,7 +36,7 @@ export interface StoryInput {
 
 export interface Story {
   readonly lines: StoryLine[];
-  /** The lines other than those about leaders. */
+  /** The lines other than those about leaders and log events. */
   readonly events: readonly StoryLine[];
   readonly faults: readonly FaultEpisode[];
   readonly omittedLeaders: number;
@@ -51,13 +52,18 @@ export function storyOf({ failure, episodes, all }: StoryInput, history: History
   const others = othersOf(failure, history, maxLinesOfWholeRun - 1 - cited.length - 2 * all.length);
   const lines = [...cited, ...(others ?? [])];
   const untilNs = (others === undefined ? failure.proof?.toNs : undefined) ?? facts.endNs;
+  // In a run without requested faults, these would be a surprise.
+  const origin = all.every(({ isProgressTest }) => isProgressTest) ? ' (progress test)' : '';
   const faults: FaultEpisode[] = [];
   const groups: FaultEpisode[][] = [];
   const linesOfFaults = (): StoryLine[] =>
     groups.flatMap((group, at) => {
       const [start, ...ends] = groupLines(group, faults, facts, untilNs);
       // The first fault is always shown, with as many of its ends as fit.
-      return [start, ...(at > 0 ? ends : ends.slice(0, Math.max(1, maxLines - 2 - lines.length)))];
+      return [
+        { ...start, text: start.text + origin },
+        ...(at > 0 ? ends : ends.slice(0, Math.max(1, maxLines - 2 - lines.length))),
+      ];
     });
   for (const episode of others === undefined ? episodes : all) {
     if (faults.includes(episode)) continue;
@@ -73,7 +79,14 @@ export function storyOf({ failure, episodes, all }: StoryInput, history: History
   const fromNs = events[0]?.atNs ?? 0;
   const anchorsNs = [...cited.map(({ atNs }) => atNs), untilNs];
   const leaders = leaderLines(fromNs, events.at(-1)?.atNs ?? fromNs, anchorsNs, facts);
-  return { lines: [...leaders.lines, ...events].sort(byTime), events, faults, omittedLeaders: leaders.omitted };
+  const { proof } = failure;
+  const logged = proof ? logEventLines(proof.nodes, Math.min(fromNs, proof.fromNs), proof.toNs, facts) : [];
+  return {
+    lines: [...leaders.lines, ...logged, ...events].sort(byTime),
+    events,
+    faults,
+    omittedLeaders: leaders.omitted,
+  };
 }
 
 /** The story with every fault of the run, for a run that has only those that matter. */

@@ -61,9 +61,9 @@ const expected = z.object({ why: z.string(), source: z.string() });
  * reconnection. Before 3, they could cite a failed addition as missing. Before 4, they named faults by correlation.
  * Before 5, they could call a failed start a kill, and the writes that a lagging replica missed lost. Before 6, they
  * left out changes of leader, and called a deleted key that returned a lost write. Before 7, they left out the other
- * kinds of violation that clients saw.
+ * kinds of violation that clients saw. Before 8, they could rewrite values, and left out the write that was read.
  */
-export const diagnosisRevision = 7;
+export const diagnosisRevision = 8;
 
 /** From the last correct observation to the first wrong one. */
 const proof = z.object({ fromNs: atNs, toNs: atNs });
@@ -104,7 +104,7 @@ export const diagnosisSchema = z.object({
   crashTrace: z.array(z.string()).exactOptional(),
   /** After a crash point: only writes from after the recovery were lost, in the power loss that ended the run. */
   followsRecovery: z.literal(true).exactOptional(),
-  /** In time order. Up to 15 lines about operations and faults, or more for an invariant, besides those about leaders. */
+  /** In time order. Up to 15 lines about operations and faults, or more for an invariant, besides leaders and log events. */
   story: z.array(storyLine),
   /** The operations of the counterexample in time order. */
   operations: z.array(z.object({ operation: z.number(), role })),

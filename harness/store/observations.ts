@@ -120,6 +120,8 @@ const logs = z.object({
       hasGap: z.literal(true).optional(),
       /** Pairs of a line number and the time by which all lines up to it had arrived. */
       arrivals: list(z.tuple([z.number(), z.number()]).readonly()),
+      /** Its part of `eventsNs`. */
+      eventsNs: z.record(z.string(), list(z.number())).optional(),
       /** When each burst of lines that name a disk error ended. */
       diskErrorsNs: list(z.number()).optional(),
     }),

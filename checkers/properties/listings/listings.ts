@@ -16,41 +16,49 @@ const spec: PropertySpec = {
     missing: {
       kind: 'key not listed',
       headline: 'A scan missed[ {name},] a key that existed throughout',
+      many: '{count} scans missed a key that existed throughout[, first {name}]',
       what: 'scans that missed a key',
     },
     phantom: {
       kind: 'phantom value',
       headline: 'A scan returned[ for {name}] a value that was never written',
+      many: '{count} scans returned a value that was never written[, first for {name}]',
       what: 'pages with unwritten values',
     },
     aborted: {
       kind: 'failed write took effect',
       headline: 'A scan shows a write[ to {name}] that had failed',
+      many: '{count} scans show a write that had failed[, first to {name}]',
       what: 'pages with failed writes',
     },
     deleted: {
       kind: 'deleted key listed',
       headline: 'A scan returned[ {name},] a key that did not exist',
+      many: '{count} scans returned a key that did not exist[, first {name}]',
       what: 'pages with absent keys',
     },
     stale: {
       kind: 'stale read',
       headline: 'A scan returned an overwritten value[ of {name}]',
+      many: '{count} scans returned an overwritten value[, first of {name}]',
       what: 'pages with stale values',
     },
     repeated: {
       kind: 'key listed twice',
       headline: 'A scan returned a key[, {name},] twice',
+      many: '{count} scans returned a key twice[, first {name}]',
       what: 'pages with repeated keys',
     },
     unordered: {
       kind: 'keys out of order',
       headline: 'A scan returned a key[, {name},] out of order',
+      many: '{count} scans returned a key out of order[, first {name}]',
       what: 'pages out of order',
     },
     outside: {
       kind: 'key outside the range',
       headline: 'A scan returned[ {name},] a key outside its range',
+      many: '{count} scans returned a key outside their range[, first {name}]',
       what: 'pages with other keys',
     },
     torn: {
@@ -81,9 +89,14 @@ export function listings(...none: []): Checker {
   return property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(200 * history.length);
     const read = readListings(history, budget, skipped);
-    const check = new ScanCheck(history, read, violations, budget);
+    const check = new ScanCheck(history, read, budget);
     let lastingKeys = 0;
-    for (const scan of read.scans) lastingKeys += check.run(scan);
+    try {
+      for (const scan of read.scans) lastingKeys += check.run(scan);
+    } finally {
+      // What was found stands, even if the budget runs out.
+      check.report(violations);
+    }
     const details = { scans: read.scans.length, lastingKeys, ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return {

@@ -12,7 +12,7 @@ interface Anomaly {
   readonly key: string;
   readonly page: Page;
   readonly why: string;
-  /** Computed only for the anomalies that are explained. */
+  /** Computed only for the anomalies that are explained. It must not use the budget, which may have run out. */
   readonly causes?: () => readonly (Pick<Change, 'op'> | undefined)[];
 }
 
@@ -20,20 +20,19 @@ const neverWritten = new KeyStates([]);
 
 const precedes = ({ order }: Scan, a: string, b: string): boolean => (order === 'descending' ? a > b : a < b);
 
-/** Checks one scan at a time against the writes of a history, and reports the first anomaly of each. */
+/** Checks one scan at a time against the writes of a history, and finds its first anomaly of each kind. */
 export class ScanCheck {
   readonly #history: History;
   readonly #failed: ListingHistory['failed'];
-  readonly #violations: Violations;
+  readonly #found: { readonly scan: Scan; readonly anomaly: Anomaly }[] = [];
   readonly #budget: Budget;
   readonly #states: ReadonlyMap<string, KeyStates>;
   readonly #sortedKeys: readonly string[];
   readonly #existing: ExistingKeys;
 
-  constructor(history: History, { changes, failed }: ListingHistory, violations: Violations, budget: Budget) {
+  constructor(history: History, { changes, failed }: ListingHistory, budget: Budget) {
     this.#history = history;
     this.#failed = failed;
-    this.#violations = violations;
     this.#budget = budget;
     this.#states = new Map(Array.from(changes, ([key, ofKey]) => [key, new KeyStates(ofKey)]));
     this.#sortedKeys = [...changes.keys()].sort();
@@ -51,12 +50,26 @@ export class ScanCheck {
     });
     const covered = this.#keysCoveredBy(scan, scan.pages, windowTo(last));
     const lasting = covered.filter((key) => this.#statesOf(key).absentIn(windowTo(last)).length === 0);
-    const anomaly =
-      this.#wrongEntry(scan, windowTo, new Set(lasting)) ??
-      this.#missingKey(scan, lasting, windowTo(last), last) ??
-      this.#tornSnapshot(scan, windowTo);
-    if (anomaly !== undefined) this.#report(scan, anomaly);
+    const anomalies = this.#wrongEntries(scan, windowTo, new Set(lasting));
+    // The last key of an unfinished scan shows how far it got only if its keys are in place.
+    const isExtentKnown =
+      last.cursor === null || !anomalies.some(({ kind }) => ['outside', 'unordered'].includes(kind));
+    const missing = isExtentKnown ? this.#missingKey(scan, lasting, windowTo(last), last) : undefined;
+    const further = missing ?? (anomalies.length === 0 ? this.#tornSnapshot(scan, windowTo) : undefined);
+    for (const anomaly of further === undefined ? anomalies : [...anomalies, further])
+      this.#found.push({ scan, anomaly });
     return last.cursor === null ? lasting.length : 0;
+  }
+
+  /** Reports the anomalies of all scans in the order in which clients saw them, so that the examples are the first. */
+  report(violations: Violations): void {
+    const seenAt = ({ page }: Anomaly): number => Number(this.#history.completedAt[page.op]);
+    for (const { scan, anomaly } of this.#found.toSorted((a, b) => seenAt(a.anomaly) - seenAt(b.anomaly)))
+      violations.add(anomaly.kind, anomaly.page.op, () => ({
+        why: `a scan of ${scan.name} ${anomaly.why}`,
+        operations: [...(anomaly.causes?.() ?? []), ...scan.pages].flatMap((one) => one?.op ?? []),
+        fields: { name: anomaly.key },
+      }));
   }
 
   #statesOf(key: string): KeyStates {
@@ -85,25 +98,31 @@ export class ScanCheck {
     return existing.filter((rank) => rank >= from && rank < to).map((rank) => this.#sortedKeys[rank]!);
   }
 
-  #wrongEntry(scan: Scan, windowTo: (page: Page) => Span, lasting: ReadonlySet<string>): Anomaly | undefined {
+  #wrongEntries(scan: Scan, windowTo: (page: Page) => Span, lasting: ReadonlySet<string>): Anomaly[] {
+    const firstOfKind = new Map<string, Anomaly>();
     const seen = new Set<string>();
     let previous: string | undefined;
+    const anomalyOf = (entry: Entry, page: Page): Anomaly | undefined => {
+      const { key } = entry;
+      const causes = (): Change[] => this.#changesBefore(scan, page, 'creations');
+      const anomaly = (kind: string, why: string): Anomaly => ({ kind, key, page, why: `returned ${key}${why}` });
+      if (!scan.includes(key)) return anomaly('outside', ', which is outside that range');
+      // Without an order, a key that was deleted and created again may have a new place.
+      if (seen.has(key) && !scan.mayRepeat && (scan.order !== 'any' || lasting.has(key)))
+        return { ...anomaly('repeated', ' twice'), causes };
+      if (scan.order !== 'any' && previous !== undefined && precedes(scan, key, previous))
+        return { ...anomaly('unordered', ` after ${previous}, but its order is ${scan.order}`), causes };
+      const isPossible = this.#statesOf(key).presentIn(windowTo(page), entry.value).length > 0;
+      return isPossible ? undefined : this.#impossibleEntry(entry, page, windowTo(page));
+    };
     for (const page of scan.pages)
       for (const entry of page.entries) {
-        const { key } = entry;
-        const anomaly = (kind: string, why: string): Anomaly => ({ kind, key, page, why: `returned ${key}${why}` });
-        if (!scan.includes(key)) return anomaly('outside', ', which is outside that range');
-        // Without an order, a key that was deleted and created again may have a new place.
-        if (seen.has(key) && !scan.mayRepeat && (scan.order !== 'any' || lasting.has(key)))
-          return anomaly('repeated', ' twice');
-        if (scan.order !== 'any' && previous !== undefined && precedes(scan, key, previous))
-          return anomaly('unordered', ` after ${previous}, but its order is ${scan.order}`);
-        if (this.#statesOf(key).presentIn(windowTo(page), entry.value).length === 0)
-          return this.#impossibleEntry(entry, page, windowTo(page));
-        seen.add(key);
-        previous = key;
+        const anomaly = anomalyOf(entry, page);
+        if (anomaly !== undefined && !firstOfKind.has(anomaly.kind)) firstOfKind.set(anomaly.kind, anomaly);
+        seen.add(entry.key);
+        if (anomaly?.kind !== 'outside') previous = entry.key;
       }
-    return undefined;
+    return [...firstOfKind.values()];
   }
 
   #impossibleEntry({ key, value }: Entry, page: Page, window: Span): Anomaly {
@@ -135,22 +154,35 @@ export class ScanCheck {
     const passes = ({ entries }: Page): boolean => entries.some((entry) => precedes(scan, key, entry.key));
     const page = (scan.order === 'any' ? undefined : scan.pages.find(passes)) ?? last;
     const causes = (): (Change | undefined)[] => [
-      this.#statesOf(key).lastBefore(window.from),
+      this.#states.get(key)?.lastBefore(window.from),
       this.#failed.get(key)?.findLast(({ value, invokedAt }) => value === null && invokedAt < window.until),
-      ...this.#changesBefore(scan, page),
+      ...this.#changesBefore(scan, page, 'deletions'),
     ];
     return { kind: 'missing', key, page, why: `missed ${key}, which existed throughout`, causes };
   }
 
-  /** The changes of the range since the previous page, which are what usually misleads a cursor. */
-  #changesBefore(scan: Scan, page: Page): Change[] {
+  /**
+   * The changes of the range since the previous page, which are what usually misleads a cursor. Those that moved the keys
+   * behind it come first: deletions make it skip a key, and creations make it repeat one.
+   */
+  #changesBefore(scan: Scan, page: Page, wanted: 'creations' | 'deletions'): Change[] {
     const previous = scan.pages[scan.pages.indexOf(page) - 1];
     if (previous === undefined) return [];
     const { invokedAt, completedAt } = this.#history;
     const gap = { from: Number(invokedAt[previous.op]), until: Number(completedAt[page.op]) };
-    const changes = this.#sortedKeys.filter(scan.includes).flatMap((key) => this.#statesOf(key).during(gap));
-    const definite = changes.filter((change) => change.completedAt !== Infinity);
-    return definite.sort((a, b) => Number(b.value === null) - Number(a.value === null)).slice(0, 2);
+    const reached = previous.entries.at(-1)?.key;
+    const changes = [...this.#states].flatMap(([key, states]) => {
+      if (!scan.includes(key)) return [];
+      const isPassed = reached !== undefined && !precedes(scan, reached, key);
+      return states.during(gap).map((change) => {
+        const existed = (states.lastBefore(change.invokedAt)?.value ?? null) !== null;
+        const isWanted = wanted === 'deletions' ? existed && change.value === null : !existed && change.value !== null;
+        return { change, priority: Number(isWanted) + Number(isWanted && isPassed) };
+      });
+    });
+    const definite = changes.filter(({ change }) => change.completedAt !== Infinity);
+    const highest = definite.reduce((max, { priority }) => Math.max(max, priority), 0);
+    return definite.flatMap(({ change, priority }) => (priority === highest ? [change] : [])).slice(0, 2);
   }
 
   #tornSnapshot(scan: Scan, windowTo: (page: Page) => Span): Anomaly | undefined {
@@ -186,18 +218,10 @@ export class ScanCheck {
         return entry.value === undefined ? one : `${one} with ${canonical(entry.value)}`;
       };
       const why = `returned ${keys.map(describe).join(' and ')}, which no single moment explains, although each ${scan.snapshot} is a snapshot`;
-      const causes = (): Change[] => keys.flatMap((one) => this.#statesOf(one).during(window).slice(-2));
+      const causes = (): Change[] => keys.flatMap((one) => this.#states.get(one)?.during(window).slice(-2) ?? []);
       return { kind: 'torn', key, page, why, causes };
     }
     return undefined;
-  }
-
-  #report({ name, pages }: Scan, { kind, key, page, why, causes }: Anomaly): void {
-    this.#violations.add(kind, page.op, () => ({
-      why: `a scan of ${name} ${why}`,
-      operations: [...(causes?.() ?? []), ...pages].flatMap((one) => one?.op ?? []),
-      fields: { name: key },
-    }));
   }
 }
 

@@ -1,9 +1,10 @@
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { defined } from '../../support/defined.ts';
+import { formatValue } from '../describe-value.ts';
 import type { Failure } from '../failure.ts';
 import { cellOf } from '../history-columns.ts';
 import { LostReplies } from '../lost-replies.ts';
-import { buildFailure, formatValue, inFigures } from './build-failure.ts';
+import { buildFailure, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { type Fields, fieldsOf, recordsIn } from './fields.ts';
 import { fill } from './properties.ts';

@@ -1,10 +1,9 @@
 import { ABSENT, type History } from '../../../checkers/history/history.ts';
-import type { Value } from '../../../checkers/history/operation.ts';
 import type { Role } from '../../store/diagnosis.ts';
 import { counted, count as inFigures } from '../../support/format.ts';
-import { quoted } from '../describe-transaction.ts';
+import { formatKey, shortened } from '../describe-value.ts';
 import type { Affected, Failure, Proof } from '../failure.ts';
-import { cellOf, completesBefore } from '../history-columns.ts';
+import { cellOf, completesBefore, endTimesOf } from '../history-columns.ts';
 import { momentOf } from '../operation-index.ts';
 import { rankOf } from './rank.ts';
 
@@ -15,6 +14,8 @@ export interface FailureDraft extends Omit<Failure, 'affected' | 'operations' | 
   readonly since?: number | undefined;
   /** See `Proof`; by default, true if the culprit is the first of several affected operations. */
   readonly isFirst?: boolean;
+  /** See `Proof`: the operations that contradict each other, if the culprit only reveals that. */
+  readonly conflicting?: readonly number[] | undefined;
   readonly culprit: CitedOperation | undefined;
   readonly causes?: readonly (CitedOperation | undefined)[];
   readonly witnesses?: readonly (CitedOperation | undefined)[];
@@ -24,7 +25,7 @@ export interface FailureDraft extends Omit<Failure, 'affected' | 'operations' | 
 export type CitedOperation = number | { readonly op: number; readonly answer: string };
 
 export function buildFailure(history: History, draft: FailureDraft): Failure {
-  const { kind, headline, what } = draft;
+  const { kind, headline, what, remarks } = draft;
   const affected = draft.affected.map((op): Affected => {
     const node = history.node(op);
     return { operation: history.index(op), atNs: momentOf(op, history), ...(node === undefined ? {} : { node }) };
@@ -42,6 +43,7 @@ export function buildFailure(history: History, draft: FailureDraft): Failure {
     rank: rankOf(kind),
     headline,
     what,
+    ...(remarks && { remarks }),
     proof: proofOf(history, draft, [...parts.keys()]),
     affected: affected.sort((a, b) => a.atNs - b.atNs),
     operations: Array.from(parts)
@@ -52,7 +54,7 @@ export function buildFailure(history: History, draft: FailureDraft): Failure {
 
 function proofOf(
   history: History,
-  { since, isFirst, affected }: FailureDraft,
+  { since, isFirst, affected, conflicting }: FailureDraft,
   cited: readonly number[],
 ): Proof | undefined {
   const [culprit] = cited;
@@ -61,13 +63,21 @@ function proofOf(
   const revealing = cited
     .filter((op) => op === culprit || cellOf(history.invokedNs, op) > momentOf(culprit, history))
     .reduce((last, op) => (momentOf(op, history) > momentOf(last, history) ? op : last));
+  const toNs = momentOf(revealing, history);
+  const causedByNs = conflicting === undefined ? toNs : lastEndOf(history, conflicting);
   return {
     fromNs: cellOf(history.invokedNs, since ?? cited.reduce((a, b) => Math.min(a, b))),
-    toNs: momentOf(revealing, history),
+    toNs,
+    ...(causedByNs < toNs && { causedByNs }),
     nodes: [...new Set(cited.flatMap((op) => history.node(op) ?? []))],
     node: history.node(revealing),
     isFirst: affected.length > 1 && (isFirst ?? earliest(history, affected) === culprit),
   };
+}
+
+function lastEndOf(history: History, operations: readonly number[]): number {
+  const endedNs = endTimesOf(history);
+  return Math.max(...operations.map((op) => cellOf(endedNs, op)));
 }
 
 /** For events at a node, such as crashes. */
@@ -83,18 +93,21 @@ export function earliest(history: History, operations: readonly number[]): numbe
   return operations.reduce((first, op) => (completesBefore(history, op, first) ? op : first));
 }
 
+const maxNameLength = 32;
+
 /** The node that served all the operations, if there is one. */
 export function commonNode(history: History, operations: readonly number[]): string | undefined {
   const nodes = new Set(operations.map((op) => history.node(op)));
   const [node] = nodes;
-  return nodes.size === 1 && node !== undefined ? shortened(node) : undefined;
+  return nodes.size === 1 && node !== undefined ? shortened(node, maxNameLength) : undefined;
 }
 
-/** The key of all the operations, if they have the same one. */
+/** The key of all the operations, if they have the same one, and it fits into a headline as one word. */
 export function commonKey(history: History, operations: readonly number[]): string | undefined {
   const key = history.key[operations[0] ?? 0];
   const isOne = key !== undefined && key !== ABSENT && operations.every((op) => history.key[op] === key);
-  return isOne ? quoted(formatValue(history.keys.get(key))) : undefined;
+  const name = isOne ? formatKey(history.keys.get(key)) : undefined;
+  return name === undefined || name.includes(' ') ? undefined : shortened(name, maxNameLength);
 }
 
 const prefixed = (prefix: string, text: string | undefined): string => (text === undefined ? '' : prefix + text);
@@ -124,12 +137,6 @@ export function firstOfEach(history: History, wrong: readonly number[]): readonl
   }
   return [...firsts.values()].sort((a, b) => a - b);
 }
-
-/** Formats a value as one short word for a headline. */
-export const formatValue = (value: Value): string =>
-  shortened((typeof value === 'string' ? value : JSON.stringify(value)).replaceAll(/\s+/g, '_'));
-
-const shortened = (text: string): string => (text.length <= 24 ? text : `${text.slice(0, 23)}…`);
 
 const maxHeadlineWords = 12;
 

@@ -1,11 +1,13 @@
-import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
+import { FAILED, type History } from '../../../checkers/history/history.ts';
 import { ownerOf, requestField, resultOf, tokenOf } from '../../../checkers/properties/locks/lock-operations.ts';
 import type { StoryLine } from '../../store/diagnosis.ts';
+import { describeResponse } from '../describe-operation.ts';
 import type { Failure } from '../failure.ts';
 import { formatTime } from '../grammar.ts';
 import { cellOf, completesBefore, operationName, startsBeforeEnd } from '../history-columns.ts';
 import { buildFailure, type CitedOperation, earliest, ofObject, withCount } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
+import { succeeded, usesBetween } from './lock-uses.ts';
 
 /** Explains a finding of `definite-hold`: a lock was granted while another client held it. */
 export function lockFailure(evidence: Evidence): Failure | undefined {
@@ -26,11 +28,14 @@ export function lockFailure(evidence: Evidence): Failure | undefined {
     culprit: withToken(history, revived ?? second),
     causes: [
       ...(revived === undefined ? [] : [withToken(history, second)]),
-      ...uses.map((op) => withToken(history, op)),
+      ...uses.map((op) => citeUse(history, op, first ?? second)),
     ],
     witnesses: first === undefined ? [] : [withToken(history, first)],
   });
-  return { ...failure, events: first === undefined ? [] : leaseEnd(history, [first, ...uses]) };
+  return {
+    ...failure,
+    events: first === undefined ? [] : leaseEnd(history, [first, ...uses.filter((op) => history.precedes(first, op))]),
+  };
 }
 
 interface Grants {
@@ -52,7 +57,7 @@ export function leaseEnd(history: History, operations: readonly number[]): Story
   const granted = operations.filter((op) => succeeded(history, op)).sort((a, b) => a - b);
   const grant = granted.findLast((op) => operationName(history, op) === 'acquire');
   const ttlMs = grant === undefined ? undefined : requestField(history, grant, 'ttlMs');
-  if (grant === undefined || typeof ttlMs !== 'number') return [];
+  if (!history.timed || grant === undefined || typeof ttlMs !== 'number') return [];
   const last = granted.findLast((op) => ownerOf(history, op) === ownerOf(history, grant)) ?? grant;
   if (operationName(history, last) === 'release') return [];
   const fromNs = cellOf(history.invokedNs, last);
@@ -83,15 +88,18 @@ function countInvokedDuring(history: History, op: number): number {
   return count;
 }
 
-/** The last renewals and releases between the two grants. They show who held the lock, and why it became free. */
-function usesBetween(history: History, first: number, second: number): number[] {
-  const found: number[] = [];
-  for (let op = first + 1; op < history.length && startsBeforeEnd(history, op, second); op++) {
-    const f = operationName(history, op);
-    const isUse = (f === 'release' || f === 'renew') && completesBefore(history, first, op);
-    if (isUse && history.key[op] === history.key[first] && succeeded(history, op)) found.push(op);
-  }
-  return found.slice(-3);
+/** The releases and renewals that may have taken effect between a wrong grant and the one before it. */
+export function usesBefore(history: History, grant: number): CitedOperation[] {
+  const { first } = grantBefore(history, grant);
+  return first === undefined ? [] : usesBetween(history, first, grant).map((op) => citeUse(history, op, first));
+}
+
+/** A story has the time of the response, which hides that a request was already on its way at the first grant. */
+function citeUse(history: History, op: number, first: number): CitedOperation {
+  const cited = withToken(history, op);
+  if (!succeeded(history, op) || history.precedes(first, op)) return cited;
+  const answer = typeof cited === 'object' ? cited.answer : describeResponse(history.operation(op));
+  return { op, answer: `${answer} (in progress since ${formatTime(cellOf(history.invokedNs, op))})` };
 }
 
 /**
@@ -112,9 +120,6 @@ function renewedAfter(history: History, first: number, second: number): number |
   }
   return undefined;
 }
-
-const succeeded = (history: History, op: number): boolean =>
-  history.outcome[op] === OK && resultOf(history, op) !== false && resultOf(history, op) !== null;
 
 /** Adds the fencing token to the description of a lock operation. */
 function withToken(history: History, op: number): CitedOperation {

@@ -1,4 +1,4 @@
-import { ABSENT, OK } from '../../../checkers/history/history.ts';
+import { ABSENT, OK, UNKNOWN } from '../../../checkers/history/history.ts';
 import { tokenOrder } from '../../../checkers/properties/locks/token-order.ts';
 import { findingRecord } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
@@ -8,7 +8,8 @@ import { choiceFailure } from './choices.ts';
 import { counterFailure } from './counters.ts';
 import { Evidence } from './evidence.ts';
 import { explanationOf } from './first-explanation.ts';
-import { leaseEnd } from './locks.ts';
+import { leaseEnd, usesBefore } from './locks.ts';
+import { findSource } from './overwrite.ts';
 import { propertyFailure } from './properties.ts';
 import { modelOf, recheckLimits } from './recheck.ts';
 import { registerFailure } from './registers.ts';
@@ -69,24 +70,29 @@ function unexplained(evidence: Evidence): Failure | undefined {
   const answer = isCustomModel ? explanation?.refusal : undefined;
   const affected = [...new Set([culprit, ...evidence.affected('unexplained')])].sort((a, b) => a - b);
   const involved = explanation?.involved ?? (evidence.cited.includes(culprit) ? evidence.cited : []);
+  const source = modelOf(finding.checker)?.cell === undefined ? undefined : findSource(history, culprit);
+  const others = involved.filter((op) => op !== culprit && op !== source);
+  const causes = source === undefined ? others.slice(-5) : [...others.slice(-4), source];
+  const uses = f === 'acquire' && kind === 'lock held twice' ? usesBefore(history, culprit) : [];
   const failure = buildFailure(history, {
     kind,
     headline: affected.length === 1 ? headline : `${headline} (${affected.length} keys fail)`,
     what: 'non-linearizable operations',
     affected,
     culprit: answer === undefined ? culprit : { op: culprit, answer },
-    causes: involved.filter((op) => op !== culprit).slice(-5),
+    causes,
+    witnesses: uses,
+    conflicting: source !== undefined && isConflict(history, source, others) ? causes : undefined,
   });
-  return isLock
-    ? {
-        ...failure,
-        events: leaseEnd(
-          history,
-          involved.filter((op) => op !== culprit),
-        ),
-      }
-    : failure;
+  return isLock ? { ...failure, events: leaseEnd(history, others) } : failure;
 }
+
+/**
+ * A swap with an unknown outcome took effect, although the other writes leave no moment at which it could have. Unlike a
+ * lost or an overwritten value, its value was never right, so the violation dates from the writes and not from the read.
+ */
+const isConflict = (history: History, source: number, others: readonly number[]): boolean =>
+  history.outcome[source] === UNKNOWN && operationName(history, source) === 'cas' && others.length > 0;
 
 function describeLockFailure(evidence: Evidence, op: number, f: string): Description {
   const { history } = evidence;

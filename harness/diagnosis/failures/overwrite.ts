@@ -42,12 +42,20 @@ export function findOverwrite(history: History, read: number): Overwrite | undef
   return undefined;
 }
 
-/** The acknowledged swap that wrote the value which an operation found, unless another operation may have written it. */
-export function findSourceSwap(history: History, read: number): number | undefined {
+/** The last operation that may have written the value which another one found. Its outcome may be unknown. */
+export function findSource(history: History, read: number): number | undefined {
   const found = valueRead(history, read);
-  if (found === undefined) return undefined;
-  const [writer, ...others] = writersOf(history, startedOnKey(history, read), found);
-  return writer !== undefined && others.length === 0 && valueRead(history, writer) !== undefined ? writer : undefined;
+  return found === undefined ? undefined : writersOf(history, startedOnKey(history, read), found).at(-1);
+}
+
+/** The last write of a value that differs from the one found only in its type, as 1 does from "1". */
+export function findWriteOfOtherType(history: History, read: number): number | undefined {
+  const textOf = (value: Value | undefined) => (typeof value === 'string' ? value : JSON.stringify(value));
+  const found = valueRead(history, read);
+  return startedOnKey(history, read).findLast((op) => {
+    const written = valueWritten(history, op);
+    return typeof written !== typeof found && textOf(written) === textOf(found);
+  });
 }
 
 /** The other operations on the key of a read that started before it completed. */

@@ -16,7 +16,12 @@ import { firstFailure } from './first-failure.ts';
 
 type Counterexample = Pick<FailureDraft, 'culprit' | 'causes' | 'witnesses'>;
 
-type Explain = (culprit: number, operations: readonly number[]) => Counterexample | undefined;
+type Explain = (
+  culprit: number,
+  operations: readonly number[],
+  fields: Fields,
+  kind: string,
+) => Counterexample | undefined;
 
 /** Explains the first violation that a property found, as its checker declares it. `explain` may replace the counterexample. */
 export const propertyFailure = (evidence: Evidence, explain?: Explain): Failure | undefined =>
@@ -42,7 +47,7 @@ function failureOfKind(evidence: Evidence, { name, declared, affected }: FoundKi
     affected,
     culprit: cite(culprit, declared.culprit),
     causes: operations.filter((op) => op !== culprit).map((op) => cite(op, declared.cause)),
-    ...explain?.(culprit, operations),
+    ...explain?.(culprit, operations, fields, name),
   });
 }
 

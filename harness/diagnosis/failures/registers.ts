@@ -2,13 +2,23 @@ import { ABSENT, FAILED, type History } from '../../../checkers/history/history.
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical, isList } from '../../../checkers/history/tables/values.ts';
 import { defined } from '../../support/defined.ts';
+import { formatValue } from '../describe-value.ts';
 import type { Failure } from '../failure.ts';
 import { cellOf, inputOf, operationName, outputOf } from '../history-columns.ts';
-import { buildFailure, earliest, formatValue, inFigures, ofKey } from './build-failure.ts';
+import { buildFailure, earliest, inFigures, ofKey, ofObject } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { fieldsOf } from './fields.ts';
 import { firstFailure } from './first-failure.ts';
-import { findOverwrite, findSourceSwap, isDelete, isValue, valueRead, valueWritten } from './overwrite.ts';
+import { neverReturned } from './never-returned.ts';
+import {
+  findOverwrite,
+  findSource,
+  findWriteOfOtherType,
+  isDelete,
+  isValue,
+  valueRead,
+  valueWritten,
+} from './overwrite.ts';
 import { failedWritesTookEffect, lostWrites, phantomHeadline, staleReadsHeadline } from './sets.ts';
 
 /** Explains a linearizability violation in which one operation on a register contradicts another. */
@@ -42,7 +52,7 @@ function lost(evidence: Evidence): Failure | undefined {
     since,
     culprit: hasReturned ? { op: culprit, answer: afterDelete(valueRead(history, culprit) ?? null) } : culprit,
     causes,
-    witnesses: [since, findSourceSwap(history, culprit)],
+    witnesses: [since, findSource(history, culprit)],
   });
 }
 
@@ -59,17 +69,26 @@ function unwritten(evidence: Evidence): Failure | undefined {
   const sources = failedSources(history, reads);
   const source = sources.get(culprit);
   if (source === undefined) {
+    const twin = findWriteOfOtherType(history, culprit);
     return buildFailure(history, {
       kind: 'phantom value',
       headline: phantomHeadline(reads.length),
       what: 'reads of unwritten values',
       affected: reads,
       culprit,
-      causes: others,
+      causes: [...others, twin],
+      ...(twin !== undefined && { remarks: [describeTypes(history, culprit, twin)] }),
     });
   }
   const affected = [...new Set(sources.values())].sort((a, b) => a - b);
   return buildFailure(history, { ...failedWritesTookEffect(affected.length), affected, culprit, causes: [source] });
+}
+
+function describeTypes(history: History, read: number, write: number): string {
+  const [found, written] = [valueRead(history, read), valueWritten(history, write)].map((one) =>
+    formatValue(one ?? null),
+  );
+  return `${found} was read and ${written} was written, but values of different types are never equal.`;
 }
 
 /** Maps each read to the failed write or refused compare-and-set that carried its value. */
@@ -103,19 +122,31 @@ function stale(evidence: Evidence): Failure | undefined {
   const hasReturned = isRead && (isDelete(history, newer?.cause) || isDelete(history, newer?.write));
   const overwritten = newer && `${formatValue(found)}, already overwritten by ${formatValue(newer.by)}`;
   const answer = hasReturned ? afterDelete(found) : overwritten;
-  const usual = isRead ? staleReadsHeadline(history, affected) : updates;
+  const isLoss =
+    isRead &&
+    !hasReturned &&
+    newer !== undefined &&
+    evidence.affected('lost').length === 0 &&
+    neverReturned(history, culprit, newer);
+  const ofReads = isLoss ? lossHeadline(history, culprit, affected.length) : staleReadsHeadline(history, affected);
+  const usual = isRead ? ofReads : updates;
   return buildFailure(history, {
+    // Only final reads give the kind `lost write`. Kept findings match by kind, so it must not depend on a crash.
     kind: isRead ? 'stale read' : 'lost update',
     headline: hasReturned ? returnedHeadline(history, culprit, affected.length, 'stale reads') : usual,
-    what: isRead ? 'stale reads' : 'lost updates',
+    what: isLoss ? 'reads of older values' : isRead ? 'stale reads' : 'lost updates',
+    ...(isLoss && { remarks: [`No later operation saw ${formatValue(newer.by)}.`] }),
     affected,
     // If only final reads count, the replica may have fallen behind at any time.
     since: fieldsOf(evidence.finding.details).ignoresLoadReads ? 0 : newer?.cause,
     culprit: isRead && answer !== undefined ? { op: culprit, answer } : culprit,
     causes: newer === undefined ? others.filter((op) => history.precedes(op, culprit)) : [newer.cause],
-    witnesses: [...(newer === undefined ? others : [newer.witness, newer.write]), findSourceSwap(history, culprit)],
+    witnesses: [...(newer === undefined ? others : [newer.witness, newer.write]), findSource(history, culprit)],
   });
 }
+
+const lossHeadline = (history: History, read: number, count: number): string =>
+  `A write${ofObject(history, [read])} was lost${count === 1 ? '' : `, among ${inFigures(count)} reads of older values`}`;
 
 /** The first of the operations, and those that contradict it. */
 function counterexampleOf(

@@ -2,6 +2,7 @@ import { type History, OK } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
 import { same } from '../../../checkers/models/value.ts';
+import { formatValue } from '../describe-value.ts';
 import type { Failure } from '../failure.ts';
 import { inputOf } from '../history-columns.ts';
 import {
@@ -11,7 +12,6 @@ import {
   counted,
   earliest,
   type FailureDraft,
-  formatValue,
   inFigures,
   ofObject,
 } from './build-failure.ts';

@@ -3,6 +3,7 @@ import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
 import { isFinal } from '../../../checkers/properties/common/final-reads.ts';
 import { nounOf } from '../../../checkers/properties/sets/set-history.ts';
+import { shortened } from '../describe-value.ts';
 import type { Failure } from '../failure.ts';
 import { formatList } from '../grammar.ts';
 import { inputOf } from '../history-columns.ts';
@@ -77,6 +78,6 @@ function firstReadOf(history: History, add: number) {
 
 /** `4, 7, 9, 11, 12, …` */
 function listElements(values: readonly Value[]): string {
-  const listed = values.slice(0, maxListedElements).map((value) => canonical(value).replace(/^(.{40}).+/s, '$1…'));
+  const listed = values.slice(0, maxListedElements).map((value) => shortened(canonical(value), 40));
   return `${listed.join(', ')}${values.length > maxListedElements ? ', …' : ''}`;
 }

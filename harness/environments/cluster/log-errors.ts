@@ -190,10 +190,12 @@ export class LogScanner {
 
   get #summary(): LogSearch['nodes'][string] {
     const diskErrorsNs = this.#diskErrorsNs;
+    const logged = this.#events.filter(({ count }) => count > 0);
     return {
       state: this.#lineNumber === 0 ? 'empty' : 'read',
       arrivals: this.#arrivals.points,
       ...(this.#hasGap && { hasGap: true }),
+      ...(logged.length > 0 && { eventsNs: Object.fromEntries(logged.map(({ name, timesNs }) => [name, timesNs])) }),
       ...(diskErrorsNs.length > 0 && { diskErrorsNs }),
     };
   }

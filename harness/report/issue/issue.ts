@@ -1,6 +1,6 @@
 /** The text for an issue. `faultline export` and the report's button both get it from here. */
 
-import type { Diagnosis, ViolatedInvariant } from '../../store/diagnosis.ts';
+import type { Diagnosis, StoryLine, ViolatedInvariant } from '../../store/diagnosis.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import type { KeptData, PowerLoss } from '../../store/violation-record.ts';
 import { seconds, shellCommand } from '../../support/format.ts';
@@ -45,15 +45,7 @@ export function issueMarkdown(report: Report, diagnosis: Diagnosis): string {
 function summaryParts(report: Report, diagnosis: Diagnosis): Part[] {
   const { headline, sentence, story, invariant, expected, otherFailures = [] } = diagnosis;
   const rows = rowsOf(report, diagnosis).map(({ row }) => row);
-  const times = story.map(({ atNs }) => seconds(atNs));
-  const width = Math.max(0, ...times.map((time) => time.length));
-  const lines = [
-    ...(invariant === undefined ? [] : evidenceOf(diagnosis, invariant)),
-    ...story.flatMap(({ text, details = [] }, at) => [
-      `${times[at]!.padStart(width)}  ${text}`,
-      ...details.map((detail) => ' '.repeat(width + 4) + detail),
-    ]),
-  ];
+  const lines = [...(invariant === undefined ? [] : evidenceOf(diagnosis, invariant)), ...alignedStory(story)];
   const findings = (report.verdict?.findings ?? []).filter(({ verdict }) => verdict === 'violation');
   return [
     { heading: headline, level: 3 },
@@ -69,7 +61,23 @@ function summaryParts(report: Report, diagnosis: Diagnosis): Part[] {
         ...report.problems,
       ],
     },
+    ...otherFailures.flatMap(({ headline, story = [], isRestatement }): Part[] =>
+      isRestatement || story.length === 0
+        ? []
+        : [
+            { heading: headline, level: 4 },
+            { code: alignedStory(story).join('\n'), language: 'text' },
+          ],
+    ),
   ];
+}
+
+function alignedStory(story: readonly StoryLine[]): string[] {
+  const width = Math.max(0, ...story.map(({ atNs }) => seconds(atNs).length));
+  return story.flatMap(({ atNs, text, details = [] }) => [
+    `${seconds(atNs).padStart(width)}  ${text}`,
+    ...details.map((detail) => ' '.repeat(width + 4) + detail),
+  ]);
 }
 
 function evidenceOf(diagnosis: Diagnosis, invariant: ViolatedInvariant): string[] {

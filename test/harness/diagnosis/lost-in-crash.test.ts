@@ -28,12 +28,12 @@ function diagnosisOf(workload: string, ...events: object[][]) {
   const { history } = read;
   const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => 0 };
   const findings = judge(workloadNamed(workload).checkers(), history, limits).map(findingRecord);
-  const { headline, story } = diagnose({
+  const { headline, kind, story } = diagnose({
     history,
     findings,
     facts: factsOf(history, { run: undefined, schedule: undefined }),
   })!;
-  return { headline, story: story.map(({ text }) => text).join('\n') };
+  return { headline, kind, story: story.map(({ text }) => text).join('\n') };
 }
 
 test('an element that is missing after a crash was lost, also without final reads', () => {
@@ -59,11 +59,13 @@ test('the example of a stale read is never a failed addition', () => {
   expect(story).toContain('1 is missing');
 });
 
-test('an older value after a crash is a lost write only if the final reads prove it', () => {
+test('a write that no read returns after a crash is called lost', () => {
   const before = [operation('write', 1), operation('write', 2), crash, operation('read', 1)];
   const hidden = diagnosisOf('register', ...before, operation('write', 3), operation('read', 3, 'ok', 'final'));
-  expect(hidden.headline).toBe('Stale read at n1');
+  expect(hidden).toMatchObject({ headline: 'A write of k was lost', kind: 'stale read' });
   expect(hidden.story).toMatch(/writes 2.*\nn1 is killed/);
+  const late = diagnosisOf('register', ...before, operation('read', 2));
+  expect(late.headline).toBe('Stale read at n1');
   const proven = diagnosisOf('register', ...before, operation('read', 1, 'ok', 'final'));
   expect(proven.headline).toBe('An acknowledged write of k was lost');
 });

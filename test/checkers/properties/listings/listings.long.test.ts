@@ -119,6 +119,18 @@ test.each([
   expect(seeds.flatMap((seed) => kindsOf(simulate(seed, store)))).toContain(kind);
 });
 
+test('each kind that is counted has an example that names its key', () => {
+  for (const seed of seeds) {
+    const { details } = simulate(seed, { defect: 'lags' });
+    const { violations = {}, examples = [] } = details as {
+      violations?: object;
+      examples?: { kind: string; fields: object }[];
+    };
+    for (const kind of Object.keys(violations))
+      expect(examples.find((one) => one.kind === kind)?.fields, `seed ${seed}: ${kind}`).toHaveProperty('name');
+  }
+});
+
 /** Whether some order of the changes and the page explains the page. A change without a response may be left out. */
 function isExplained(
   calls: readonly { from: number; until: number; value: number | null }[],

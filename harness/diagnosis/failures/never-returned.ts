@@ -1,0 +1,22 @@
+import type { History } from '../../../checkers/history/history.ts';
+import { MajorityCrashes } from './majority-crashes.ts';
+import { isValue, type Overwrite, valueRead, valueWritten } from './overwrite.ts';
+
+/**
+ * Whether the newer value that a read missed was lost: no later operation saw it, and either a majority had crashed
+ * since it was last seen, or a swap then succeeded from the older value. Otherwise, a replica may only have lagged until
+ * the next write.
+ */
+export function neverReturned(history: History, read: number, { by, cause }: Overwrite): boolean {
+  const found = valueRead(history, read) ?? null;
+  let lastSeen = cause;
+  let isSwapped = false;
+  for (let op = cause + 1; op < history.length; op++) {
+    if (history.key[op] !== history.key[read]) continue;
+    const seen = valueRead(history, op);
+    if (isValue(seen, by) && !history.precedes(op, read)) return false;
+    if (isValue(seen, by)) lastSeen = op;
+    isSwapped ||= isValue(seen, found) && valueWritten(history, op) !== undefined && history.precedes(cause, op);
+  }
+  return isSwapped || new MajorityCrashes(history).restartBetween(lastSeen, read) !== undefined;
+}
