@@ -15,7 +15,6 @@ import { nearbyFaults, untilCause } from './nearby-faults.ts';
 import { opAt } from './operation-index.ts';
 import type { RunFacts } from './run-facts.ts';
 import { progressSentence, sentenceOf } from './sentence.ts';
-import { withShownTimes } from './shown-times.ts';
 import { withStoredStatements } from './statements.ts';
 import { storyOf } from './story.ts';
 import { histogramOf, windowOf } from './window.ts';
@@ -36,8 +35,7 @@ export function diagnose(failed: FailedRun): Diagnosis | undefined {
   }
 }
 
-export function diagnoseOrThrow({ history: given, findings, facts }: FailedRun): Diagnosis | undefined {
-  const history = withShownTimes(given);
+export function diagnoseOrThrow({ history, findings, facts }: FailedRun): Diagnosis | undefined {
   const first = firstFailureOf(findings, history);
   if (first === undefined) return undefined;
   const { failure, finding, others } = first;

@@ -16,7 +16,6 @@ import { formatList, formatTime } from './grammar.ts';
 import { cellOf } from './history-columns.ts';
 import { LostReplies } from './lost-replies.ts';
 import type { RunFacts } from './run-facts.ts';
-import { withShownTimes } from './shown-times.ts';
 import { describeStatements } from './statements.ts';
 import { faultLines } from './story.ts';
 import { histogramOf, windowOf } from './window.ts';
@@ -37,8 +36,7 @@ interface Interval {
 }
 
 /** Undefined if the history has no violated evaluation. */
-export function diagnoseInvariant(given: History, facts: RunFacts): Diagnosis | undefined {
-  const history = withShownTimes(given);
+export function diagnoseInvariant(history: History, facts: RunFacts): Diagnosis | undefined {
   const found = firstViolation(history);
   if (found === undefined) return undefined;
   const { violated, held, requests } = found;

@@ -8,7 +8,6 @@ import type { FaultSchedule } from '../store/schedule/schedule.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
 import type { Failure } from './failure.ts';
 import { momentOf } from './operation-index.ts';
-import { withShownTimes } from './shown-times.ts';
 import type { RecordedStatements } from './statements.ts';
 
 /** Adds what the run's driver knows about the cause of a failure. */
@@ -51,8 +50,7 @@ export interface StoredRunInfo {
     | undefined;
 }
 
-export function factsOf(given: History, { run, schedule, observations, explain }: StoredRunInfo): RunFacts {
-  const history = withShownTimes(given);
+export function factsOf(history: History, { run, schedule, observations, explain }: StoredRunInfo): RunFacts {
   const phases = run?.phases ?? [];
   const ended = phases.map(({ startNs, endNs }) => endNs ?? startNs);
   const span = {

@@ -106,17 +106,17 @@ test('a scan that repeats one key and skips another is told twice, each time wit
   );
 });
 
-test('a history without times or keys has events 1 ms apart, and its own values', () => {
+test('a history without keys is told without one, and with its own values', () => {
   const events = untimed(['write', 'Paris'], ['write', 'New York'], ['read', 'Paris']);
-  expect(diagnosisOf(linearizable('register'), events).lines).toEqual([
-    '0.001 s  client 0 writes Paris: ok',
-    '0.003 s  client 0 writes New York: ok',
-    '0.005 s  client 0 reads: Paris, already overwritten by New York',
+  expect(diagnosisOf(linearizable('register'), events).story.map(({ text }) => text)).toEqual([
+    'client 0 writes Paris: ok',
+    'client 0 writes New York: ok',
+    'client 0 reads: Paris, already overwritten by New York',
   ]);
 });
 
 test('a value that was written with another type is shown with that write', () => {
-  const { lines, sentence } = diagnosisOf(linearizable('register'), untimed(['write', 1], ['read', '1']));
-  expect(lines).toEqual(['0.001 s  client 0 writes 1: ok', '0.003 s  client 0 reads: "1"']);
+  const { story, sentence } = diagnosisOf(linearizable('register'), untimed(['write', 1], ['read', '1']));
+  expect(story.map(({ text }) => text)).toEqual(['client 0 writes 1: ok', 'client 0 reads: "1"']);
   expect(sentence).toContain('"1" was read and 1 was written, but values of different types are never equal.');
 });

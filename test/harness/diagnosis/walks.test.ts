@@ -75,6 +75,7 @@ test('a story has the leaders with their terms, the steps, and no old faults', (
   );
   expect(lines).toEqual([
     'n1 leads 3 nodes, in term 3',
+    'client 0 writes 1 to x at n1: ok',
     'n1 is partitioned from n2 and n3',
     'n2 is the leader in term 4',
     'client 1 writes 2 to x at n2: ok',
