@@ -26,7 +26,7 @@ export function actionCoverage(notes: readonly Note[]): CoverageCheck[] {
       // Unlike `admin`, `membership` is part of `all`, where the only attempt at a change may find no majority.
       const hasFailedAlone = attempts.some((attempt) => !overlapsOther(attempt, all));
       return fault === 'membership' && !hasFailedAlone
-        ? { ...about, ok: true, what: `${what} (tried only during other faults)` }
+        ? { ...about, ok: true, what: `${what} (tried only during other faults)`, cause: 'unproven' }
         : { ...about, ok: false, what, ...(hasFailedAlone && { doubt: 'missed-fault' }) };
     });
   });

@@ -247,11 +247,8 @@ describe('search', () => {
     ['1', 'say "hi"'],
     [1, 'f:write'],
   ] as const;
-  const spaced = collect(
-    writes.flatMap(([key, value]) =>
-      (['invoke', 'ok'] as const).map((type) => ({ process: 0, type, f: 'write', key, value })),
-    ),
-  );
+  const events = writes.flatMap(([key, value]) => (['invoke', 'ok'] as const).map((type) => ({ type, key, value })));
+  const spaced = collect(events.map((event, index) => ({ ...event, index, time: index, process: 0, f: 'write' })));
   test.each([
     ['key:"new york"', [1]],
     ['key:New York', [1]],

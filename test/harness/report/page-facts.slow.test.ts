@@ -47,7 +47,8 @@ describe.skipIf(noBrowser !== undefined)(`the facts on a page ${noBrowser ?? ''}
     const lines = operations.flatMap((fields, process) =>
       ['invoke', 'ok'].map((type) => JSON.stringify({ process, type, key, ...fields })),
     );
-    const [history, report] = [join(store, `${name}.jsonl`), join(store, `${name}.html`)];
+    const history = join(store, `${name}.jsonl`);
+    const report = join(store, `${name}.html`);
     await writeFile(history, lines.join('\n'));
     await start(['check', history, '--model', 'register', '--report', report], { cwd: store }).ended;
     await turnTo(page, report);
@@ -66,7 +67,8 @@ describe.skipIf(noBrowser !== undefined)(`the facts on a page ${noBrowser ?? ''}
   });
 
   test('a right-to-left key stays to the left of its value', async () => {
-    const [key, old] = ['שם העיר', 'חיפה'];
+    const key = 'שם העיר';
+    const old = 'חיפה';
     await openStaleRead('hebrew', key, old, 'עכו');
     await page.locator('.story .culprit a').click();
     for (const line of ['.story .culprit', '.details h3']) {
