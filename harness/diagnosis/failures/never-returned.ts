@@ -10,13 +10,16 @@ import { isValue, type Overwrite, valueRead, valueWritten } from './overwrite.ts
 export function neverReturned(history: History, read: number, { by, cause }: Overwrite): boolean {
   const found = valueRead(history, read) ?? null;
   let lastSeen = cause;
+  let isRewritten = false;
   let isSwapped = false;
   for (let op = cause + 1; op < history.length; op++) {
     if (history.key[op] !== history.key[read]) continue;
     const seen = valueRead(history, op);
     if (isValue(seen, by) && !history.precedes(op, read)) return false;
     if (isValue(seen, by)) lastSeen = op;
-    isSwapped ||= isValue(seen, found) && valueWritten(history, op) !== undefined && history.precedes(cause, op);
+    const written = valueWritten(history, op);
+    isRewritten ||= isValue(written, found);
+    isSwapped ||= !isRewritten && isValue(seen, found) && written !== undefined && history.precedes(cause, op);
   }
   return isSwapped || new MajorityCrashes(history).restartBetween(lastSeen, read) !== undefined;
 }

@@ -1,4 +1,4 @@
-import { ABSENT, OK, UNKNOWN } from '../../../checkers/history/history.ts';
+import { ABSENT, type History, OK, UNKNOWN } from '../../../checkers/history/history.ts';
 import { tokenOrder } from '../../../checkers/properties/locks/token-order.ts';
 import { findingRecord } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
