@@ -92,6 +92,12 @@ test('an undecided run adds nothing to the totals, and a fault that nobody reque
   expect(summary).toContain('untested  clock (add --nemesis clock)');
 });
 
+test('a campaign that does not pass still says what it has not tested', () => {
+  const summary = summaryOf(campaign([run(), run({ verdict: 'violation', headline: 'A write was lost' })]));
+  expect(summary).toContain('untested  clock (add --nemesis clock)');
+  expect(summary).toContain('verdict   violation');
+});
+
 test('a single node is not told about partitions and elections', () => {
   const summary = summaryOf(
     campaign([run({ nodes: 1, nemesis: 'kill', reached: { ...reached, faults: { kill: 1 } } })]),
