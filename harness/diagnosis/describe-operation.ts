@@ -179,7 +179,7 @@ function describeBlocks(output: Value | undefined): string {
   const last = Array.isArray(blocks) ? (blocks.at(-1) as Value | undefined) : undefined;
   return last === undefined
     ? 'none'
-    : `block ${plainText(field(last, 'height'))} is ${String(field(last, 'hash')).slice(0, 8)}`;
+    : `block ${plainText(field(last, 'height'))} is ${plainText(field(last, 'hash')).slice(0, 8)}`;
 }
 
 function describeSnapshot(output: Value | undefined): string {
