@@ -134,7 +134,7 @@ export function judgeCampaign(record: CampaignRecord): Judgement {
       : [
           ...(thin.length > maxThin ? [`not tolerated: ${ofAll(thin)} undecided, more than ${share}`] : []),
           ...refuse(byClass.get('suspect'), 'the system looked wrong'),
-          ...refuse(byClass.get('blind'), 'a fault or a check missed the system'),
+          ...refuse(byClass.get('blind'), 'a run is no evidence if a fault or a check missed the system'),
         ]),
   ];
   return {

@@ -35,22 +35,21 @@ export async function readRunFiles(directory: string): Promise<Report> {
   const requests = recordOf(files.requests, await readRequests(directory), problems);
   const read = await readRunHistory(join(directory, files.history));
   problems.push(...read.problems);
-  const history = withDrawnTimes(read.history);
-  const { verdict, ...more } = withDiagnosis(history, storedVerdict, {
+  const { verdict, ...more } = withDiagnosis(read.history, storedVerdict, {
     explain: await explainerOf(run),
     run,
     observations,
     schedule: await readActions(directory),
   });
-  const feeds = feedViewsOf(history, verdict?.findings ?? [], verdict?.diagnosis?.operations);
-  const collected = collectHistoryData(history, collectOptions(run, verdict, feeds));
+  const feeds = feedViewsOf(withDrawnTimes(read.history), verdict?.findings ?? [], verdict?.diagnosis?.operations);
+  const collected = collectHistoryData(read.history, collectOptions(run, verdict, feeds));
   const diagnosis = verdict?.diagnosis;
   const issue = more.issue && { ...more.issue, ...(await readIssueFacts(directory, run?.nodes ?? [], problems)) };
   return assemble({
     ...more,
     ...(issue && { issue }),
     feeds,
-    orders: linearizationsOf(history, verdict, collected.operations),
+    orders: linearizationsOf(read.history, verdict, collected.operations),
     similar: diagnosis === undefined ? [] : await similarFailures(directory, diagnosis.kind),
     ...(existsSync(join(directory, files.schedule)) ? { replay: replayCommand(directory) } : {}),
     title: run === undefined ? basename(directory) : `${run.system} · ${run.workload} · ${run.nemesis}`,
@@ -58,7 +57,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
     verdict,
     problems,
     collected,
-    ...(await readInspection(directory, { run, verdict, history, observations, requests })),
+    ...(await readInspection(directory, { run, verdict, history: read.history, observations, requests })),
   });
 }
 

@@ -120,7 +120,7 @@ describe.skipIf(noBrowser !== undefined)(`the facts on a page ${noBrowser ?? ''}
     await turnTo(page, JSON.parse(stdout).report);
     expect(await textOf('[aria-labelledby=fair]')).toMatch(/faults from [\d.]+ s on were not requested/);
     await page.locator('.canvas-frame canvas').press('.');
-    expect(await textOf('.exchanges')).toContain('A simulated run does not keep');
+    expect(await textOf('.exchanges')).toContain('In simulation, a reference system');
   });
 
   test('a reload and the way back from a log keep the timeline in view, with the filter of the logs', async () => {

@@ -53,8 +53,9 @@ function Message({ title, headers = {}, body }: MessageProps) {
 }
 
 function whyMissing(requests: StoredRequests | undefined, isSimulated: boolean): string {
-  if (requests === undefined && isSimulated) return 'A simulated run does not keep its requests.';
-  if (requests === undefined) return 'Only runs with a violation keep their requests, and only those sent over HTTP.';
+  const inSimulation = isSimulated ? ' In simulation, a reference system gets its requests without HTTP.' : '';
+  if (requests === undefined)
+    return `Only runs with a violation keep their requests, and only those sent over HTTP.${inSimulation}`;
   if (requests.isPartial) return 'None is stored. This run kept only the requests nearest to the violation.';
   return 'No HTTP request was recorded for this operation.';
 }
