@@ -7,16 +7,18 @@ import { requestForBug } from './bug-request.ts';
 import { columns } from './columns.ts';
 import type { Listing } from './lists.ts';
 
-/** Lists the named planted bugs, or all, each with a command that catches it. `only` selects one system. */
+/** Lists the named planted bugs and those of the named systems, or all, each with a command that catches it. */
 export function listBugs(names: readonly string[], only: string | undefined): Listing {
   if (only !== undefined && systems[only] === undefined) throw unknownName('system', only, Object.keys(systems));
   const all = Object.values(systems)
     .filter(({ name }) => only === undefined || name === only)
     .flatMap((system) => system.bugs.map((bug) => ({ system: system.name, ...bug })));
-  const known = all.map(({ name }) => name);
+  const known = [...new Set([...(only === undefined ? Object.keys(systems) : [only]), ...all.map(({ name }) => name)])];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) throw unknownName('bug', unknown, known);
-  const selected = names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
+  const selected = all.filter(
+    ({ name, system }) => names.length === 0 || names.includes(name) || names.includes(system),
+  );
   return { data: selected, formatted: selected.map(formatBug).join('\n') };
 }
 

@@ -37,7 +37,7 @@ const coreGroups: readonly CommandGroup[] = [
       {
         usage: 'list [what] [name..]',
         summary: 'list the systems, workloads, faults, planted bugs or models',
-        examples: ['list systems', 'list systems raft-kv', 'list faults --json', 'list bugs --system raft-kv'],
+        examples: ['list systems', 'list systems raft-kv', 'list faults --json', 'list bugs raft-kv'],
         load: async () => (await import('./list.ts')).list,
       },
     ],

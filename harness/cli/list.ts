@@ -61,7 +61,11 @@ export const list: Command = {
     argv
       .option('json', { type: 'boolean', describe: 'print JSON' })
       .positional('what', { type: 'string', describe: `one of ${catalogueNames.join(', ')}` })
-      .positional('name', { type: 'string', array: true, describe: 'one system or system file, or some bugs' })
+      .positional('name', {
+        type: 'string',
+        array: true,
+        describe: 'one system or system file; for bugs, some bugs or systems',
+      })
       .option('system', { type: 'string', describe: 'list only this system, or only its bugs' }),
   async run(args) {
     const what = text(args, 'what');

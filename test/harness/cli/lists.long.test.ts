@@ -51,6 +51,7 @@ test('bugs lists the named bugs, or those of one system', async () => {
   expect(named.map(({ name }) => name).sort()).toEqual(names);
   const { stdout } = await faultline('list', 'bugs', '--system', 'paxos');
   expect(new Set(stdout.match(/run --system \S+/g))).toEqual(new Set(['run --system paxos']));
+  expect((await faultline('list', 'bugs', 'paxos')).stdout).toBe(stdout);
 });
 
 test('list alone names its lists', async () => {
