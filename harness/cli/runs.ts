@@ -17,7 +17,7 @@ export const runs: Command = {
       .option('workload', { type: 'string', describe: "only runs of this workload; 'races' for races" })
       .option('nemesis', { type: 'string', describe: 'only runs with this nemesis' })
       .option('verdict', {
-        choices: ['pass', 'violation', 'undecided', 'interrupted'] as const,
+        choices: ['pass', 'violation', 'undecided', 'running', 'interrupted'] as const,
         describe: 'only runs with this verdict',
       })
       .option('limit', { type: 'number', default: 30, describe: 'maximum number of runs' })

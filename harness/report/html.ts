@@ -8,8 +8,8 @@ import { type Content, h, renderToString } from './preact.js';
 
 /** Renders the report page of one run. */
 export function html(report: Report, bundle: Bundle, messages?: Messages): string {
-  const headline = verdictLine(report.verdict);
-  const title = `${report.verdict?.verdict ?? 'interrupted'} · ${report.title}`;
+  const headline = report.isRunning ? 'running' : verdictLine(report.verdict);
+  const title = `${report.verdict?.verdict ?? (report.isRunning ? 'running' : 'interrupted')} · ${report.title}`;
   const noscript = 'The rest of this report needs JavaScript; verdict.json and history.jsonl beside it do not.';
   const parts = { title, headline, noscript, data: packReport(report), later: packOperations(report.operations) };
   return pageDocument(

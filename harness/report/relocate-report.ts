@@ -1,9 +1,13 @@
 import { inflateRawSync } from 'node:zlib';
 import type { RunRecord } from '../store/run-record.ts';
+import { pack, unpack } from './data/container.ts';
 import { unpackInspection } from './data/inspection.ts';
-import { unpackOperations, unpackReport } from './data/report.ts';
-import { html } from './html.ts';
+import { type Report, unpackOperations, unpackReport } from './data/report.ts';
+import { dataElement, html } from './html.ts';
+import { withCampaignLink } from './navigation.ts';
+import { withRunPath } from './overview/overview.ts';
 import { plainPage, plainPageId, plainPageSchema } from './plain-page.ts';
+import { renderToString } from './preact.js';
 import { shippedBundle } from './shipped-bundle.ts';
 import { similarFailures } from './similar-failures.ts';
 
@@ -35,7 +39,30 @@ export async function relocatedReport(page: string, { directory, run, replay, pr
     problems: [...report.problems, ...problems],
     similar: kind === undefined ? [] : await similarFailures(directory, kind),
   };
-  return html(relocated, await shippedBundle('report'));
+  return withCampaignLink(html(relocated, await shippedBundle('report')), directory, run.campaign);
+}
+
+/**
+ * Makes the commands of a stored report name the run `id` by `path`, since its store may have been moved. Any other page
+ * is returned unchanged.
+ */
+export function withCommandsFor(page: string, id: string, path: string): string {
+  try {
+    const data = dataIn(page, 'data');
+    const { meta, columns } = unpack<Pick<Report, 'run' | 'replay'>>(data);
+    // The page's own script must read the result, and it may be from another release.
+    if (Buffer.compare(pack({ meta, columns }), data) !== 0) return page;
+    const { run, replay } = meta;
+    const moved = {
+      ...meta,
+      ...(run && { run: { ...run, command: withRunPath(run.command, id, path) } }),
+      ...(replay && { replay: withRunPath(replay, id, path) }),
+    };
+    const element = renderToString(dataElement('data', pack({ meta: moved, columns })));
+    return page.replace(new RegExp(`${tagOf('data')}[^<]*</script>`), () => element);
+  } catch {
+    return page;
+  }
 }
 
 const tagOf = (id: string): string => `<script type="application/octet-stream" id="${id}">`;

@@ -26,6 +26,8 @@ import { inspectionOfHistory, readInspection } from './read-inspection.ts';
 import { readRunHistory } from './read-run-history.ts';
 import { similarFailures } from './similar-failures.ts';
 
+const leftOut = 'this run has no timeline: --prune-passes deleted its history, or its worker did not send it';
+
 /** Reads a run directory. A missing or corrupt file never throws; unreadable files are listed in `problems`. */
 export async function readRunFiles(directory: string): Promise<Report> {
   const problems: string[] = [];
@@ -34,7 +36,8 @@ export async function readRunFiles(directory: string): Promise<Report> {
   const observations = recordOf(files.observations, await readObservations(directory), problems);
   const requests = recordOf(files.requests, await readRequests(directory), problems);
   const read = await readRunHistory(join(directory, files.history));
-  problems.push(...read.problems);
+  const isLeftOut = run?.leftOut?.includes(files.history) === true;
+  problems.push(...(isLeftOut ? [leftOut] : read.problems));
   const { verdict, ...more } = withDiagnosis(read.history, storedVerdict, {
     explain: await explainerOf(run),
     run,
@@ -56,7 +59,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
     run,
     verdict,
     problems,
-    collected,
+    collected: isLeftOut ? { ...collected, counts: run.operations } : collected,
     ...(await readInspection(directory, { run, verdict, history: read.history, observations, requests })),
   });
 }

@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { isListedDirectory } from '../store/listed-directories.ts';
 import { files } from '../store/names.ts';
 import type { VerdictRecord } from '../store/run-record.ts';
 import type { Report } from './data/report.ts';
@@ -12,7 +13,7 @@ export async function similarFailures(directory: string, kind: string): Promise<
   const group = dirname(directory);
   const own = basename(directory);
   const entries = await readdir(group, { withFileTypes: true });
-  const names = entries.filter((entry) => entry.isDirectory() && entry.name !== own).map(({ name }) => name);
+  const names = entries.filter((entry) => isListedDirectory(entry) && entry.name !== own).map(({ name }) => name);
   const newest = names.sort().reverse().slice(0, maxRunsRead);
   const found = await Promise.all(
     newest.map(async (name) => {

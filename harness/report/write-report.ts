@@ -18,6 +18,7 @@ import { describeCaughtError } from '../support/terminal.ts';
 import { html } from './html.ts';
 import { citedOperations } from './messages/focus.ts';
 import { readMessages } from './messages/read-messages.ts';
+import { withCampaignLink } from './navigation.ts';
 import { plainPage } from './plain-page.ts';
 import { readRunFiles, reportOfHistory } from './run-files.ts';
 import { shippedBundle } from './shipped-bundle.ts';
@@ -47,9 +48,11 @@ async function plainPageOf(directory: string, message: string): Promise<string> 
 }
 
 /** @throws UsageError for races without a readable record. An interrupted run has a page. */
-export async function reportPage(directory: string): Promise<string> {
+export async function reportPage(directory: string, { isRunning = false } = {}): Promise<string> {
   const bundle = await shippedBundle('report');
   const kind = kindOf(directory) ?? 'run';
+  if (kind !== 'run' && isRunning)
+    return plainPage({ title: 'The races are still running', message: 'Reload this page once they have ended.' });
   if (kind !== 'run') return readerOf(kind).page(directory, bundle.css);
   const report = await readRunFiles(directory);
   const problems = [...report.problems];
@@ -59,7 +62,8 @@ export async function reportPage(directory: string): Promise<string> {
       return undefined;
     },
   );
-  return html({ ...report, problems }, bundle, messages);
+  const page = html({ ...report, problems, ...(isRunning && { isRunning }) }, bundle, messages);
+  return withCampaignLink(page, directory, report.run?.campaign);
 }
 
 /** The report of an imported history, whose file name is the title. */

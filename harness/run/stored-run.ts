@@ -6,6 +6,7 @@ import { markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '.
 import { files } from '../store/names.ts';
 import { incidentIn, writeObservations } from '../store/observations.ts';
 import { decisiveRun, summarise } from '../store/run-summary.ts';
+import { markRunning } from '../store/running.ts';
 import { describeDiskErrorOfRun, hasNoSpace } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { shellCommand } from '../support/format.ts';
@@ -119,6 +120,7 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
   const parent = work.campaign !== undefined && { command: at === undefined ? 'campaign' : 'crash' };
   using _ = adviseFor({ system, workload, ...parent });
   const directory = await newDirectory(work.store, work.plan).catch(rethrowDiskError(work.store));
+  using _running = markRunning(directory);
   work.onDirectory?.(directory);
   let outcome: Outcome;
   try {
@@ -132,7 +134,7 @@ export async function runOnce(work: StoredRunOptions): Promise<StoredRun> {
       await rm(directory, { recursive: true });
     throw error;
   }
-  return finish(work, directory, outcome);
+  return await finish(work, directory, outcome);
 }
 
 /** A start can be mostly work, such as copying a database, which fast timeouts cut short again and again. */

@@ -28,4 +28,6 @@ export interface StoredHead {
   readonly run: RunHead;
   /** Undefined while the command runs, and after it was killed. */
   readonly verdict: VerdictHead | undefined;
+  /** It has no verdict yet, and its process is alive. */
+  readonly isRunning?: true;
 }

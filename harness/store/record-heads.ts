@@ -6,10 +6,18 @@ import { type Format, migrating } from './migrate.ts';
 import { files } from './names.ts';
 import { headOfRaces, unfinishedRaces } from './race-head.ts';
 import { raceRecordSchema } from './race-record.ts';
+import { isRunning } from './running.ts';
 import { kindOf } from './stored-directory.ts';
 
 /** Undefined if the directory holds neither races nor a readable run. A symlink could point outside the store. */
 export function readHead(directory: string, followsLinks = false): StoredHead | undefined {
+  // In this order, because a run writes its verdict before it removes its marker.
+  const wasRunning = isRunning(directory);
+  const head = readRecords(directory, followsLinks);
+  return wasRunning && head !== undefined && head.verdict === undefined ? { ...head, isRunning: true } : head;
+}
+
+function readRecords(directory: string, followsLinks: boolean): StoredHead | undefined {
   const pathOf = (name: string): string => {
     const path = join(directory, name);
     return followsLinks && existsSync(path) ? realpathSync(path) : path;

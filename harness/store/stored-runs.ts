@@ -1,8 +1,8 @@
-import type { Dirent } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { normalizeNemesis } from '../support/format.ts';
 import type { RunHead } from './head.ts';
+import { isListedDirectory } from './listed-directories.ts';
 import { readHead } from './record-heads.ts';
 import type { OutcomeCounts, RunRecord, VerdictKind } from './run-record.ts';
 
@@ -11,8 +11,8 @@ export interface StoredRun extends Omit<RunHead, 'operations' | 'command' | 'com
   /** Absolute path. */
   readonly directory: string;
   readonly operations: OutcomeCounts;
-  /** `interrupted`: the run has no verdict (yet). */
-  readonly verdict: VerdictKind | 'interrupted';
+  /** `interrupted`: the run ended without a verdict. */
+  readonly verdict: VerdictKind | 'running' | 'interrupted';
   readonly why: string;
 }
 
@@ -41,7 +41,7 @@ function readRun(directory: string): StoredRun | undefined {
   const head = readHead(directory, true);
   if (head === undefined) return undefined;
   const { command: _command, commit: _commit, campaign: _campaign, ...run } = head.run;
-  const { verdict = 'interrupted', why = '' } = head.verdict ?? {};
+  const { verdict = head.isRunning ? 'running' : 'interrupted', why = '' } = head.verdict ?? {};
   return { directory, ...run, operations: totalOf(run), verdict, why };
 }
 
@@ -59,15 +59,11 @@ export function totalOf(run: Pick<RunRecord, 'operations'>): OutcomeCounts {
 const newestFirst = (a: string, b: string): number =>
   basename(a) < basename(b) ? 1 : basename(a) > basename(b) ? -1 : 0;
 
-/** Directories two levels down; `latest` is a link and therefore not followed. */
 async function runDirectories(store: string): Promise<string[]> {
   const groups = await subdirectories(store);
   const inside = await Promise.all(groups.map(subdirectories));
   return inside.flat();
 }
-
-/** Directories that start with a dot are being created or deleted. */
-const isVisibleDirectory = (entry: Dirent): boolean => entry.isDirectory() && !entry.name.startsWith('.');
 
 async function subdirectories(path: string): Promise<string[]> {
   const entries = await readdir(path, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
@@ -75,5 +71,5 @@ async function subdirectories(path: string): Promise<string[]> {
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return [];
     throw error;
   });
-  return entries.filter(isVisibleDirectory).map((entry) => join(path, entry.name));
+  return entries.filter(isListedDirectory).map((entry) => join(path, entry.name));
 }

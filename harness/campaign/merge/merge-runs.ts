@@ -1,7 +1,9 @@
 import { constants, existsSync } from 'node:fs';
 import { chmod, cp, lstat, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { linkToCampaign } from '../../report/navigation.ts';
 import { temporaryBeside, writeFileAtomic } from '../../store/atomic-file.ts';
+import { isListedDirectory } from '../../store/listed-directories.ts';
 import { files, keptDataDirectory, latest } from '../../store/names.ts';
 import { campaignsDirectoryName } from '../record/record.ts';
 
@@ -29,19 +31,19 @@ export async function copyRuns(from: string, to: string, signal?: AbortSignal): 
   return { names, duplicates };
 }
 
-/**
- * Lists the run directories, two levels down, including runs that were killed before writing anything. Symlinks are not
- * followed. `latest` is skipped because tools that copy a store to another host often turn it into a directory.
- */
+/** Lists the run directories, two levels down, including runs that were killed before writing anything. */
 export async function runsIn(store: string): Promise<string[]> {
-  const groups = (await subdirectories(store)).filter((name) => name !== campaignsDirectoryName);
+  const groups = (await listedIn(store)).filter((name) => name !== campaignsDirectoryName);
   const runs = await Promise.all(
-    groups.map(async (group) => (await subdirectories(join(store, group))).map((run) => `${group}/${run}`)),
+    groups.map(async (group) => (await listedIn(join(store, group))).map((run) => `${group}/${run}`)),
   );
   const isRun = (id: string): boolean =>
     startsWithTime(basename(id)) || [files.run, files.history].every((name) => existsSync(join(store, id, name)));
   return runs.flat().filter(isRun).sort();
 }
+
+const listedIn = async (path: string): Promise<string[]> =>
+  (await readdir(path, { withFileTypes: true })).filter(isListedDirectory).map(({ name }) => name);
 
 /** Names of runs and campaigns start with a timestamp: see `compactTime`. */
 export const startsWithTime = (name: string): boolean => /^\d{8}T\d{6}\.\d{3}Z/.test(name);
@@ -105,7 +107,7 @@ async function makeOwnerWritable(path: string): Promise<void> {
   if (stat.isDirectory()) for (const name of await readdir(path)) await makeOwnerWritable(join(path, name));
 }
 
-/** Updates the campaign ID in a run's record. */
+/** Updates the campaign ID in a run's record and report. */
 export async function assignToCampaign(directory: string, campaign: string): Promise<void> {
   const path = join(directory, files.run);
   const record = await readFile(path, 'utf8')
@@ -113,4 +115,5 @@ export async function assignToCampaign(directory: string, campaign: string): Pro
     .catch(() => undefined);
   if (record === undefined || record.campaign === campaign) return;
   await writeFileAtomic(path, `${JSON.stringify({ ...record, campaign }, null, 2)}\n`);
+  await linkToCampaign(directory, campaign);
 }

@@ -4,8 +4,8 @@ import { describeKept, labelOfKept } from '../../findings/kept/output.ts';
 import { availabilityTable } from '../../report/data/availability.ts';
 import { pageDocument } from '../../report/html.ts';
 import { type Overview, overviewOf } from '../../report/overview/overview.ts';
-import { summarizeCampaign } from '../../report/overview/summaries.ts';
-import type { CampaignData, CampaignHead } from '../../report/overview/updates.ts';
+import { describeConfiguration, summarizeCampaign } from '../../report/overview/summaries.ts';
+import type { CampaignData, CampaignHead, NamedRun } from '../../report/overview/updates.ts';
 import { shippedBundle } from '../../report/shipped-bundle.ts';
 import { writeFileAtomic } from '../../store/atomic-file.ts';
 import { files } from '../../store/names.ts';
@@ -15,7 +15,7 @@ import { type CampaignRecord, campaignDirectory } from '../record/record.ts';
 import type { Conclusion } from './conclusion.ts';
 import { coverageOf } from './coverage.ts';
 import { saturationOf } from './explored.ts';
-import { notesInCampaign } from './notes.ts';
+import { type NoteSource, notesWithSources } from './notes.ts';
 import { reachedInCampaign } from './reached.ts';
 import { checkedIn, faultsIn } from './totals.ts';
 import { describeUntested, untestedIn } from './untested.ts';
@@ -48,14 +48,23 @@ const dataOf = (store: string, campaign: CampaignRecord, conclusion: Conclusion 
   runs: campaign.runs,
 });
 
+const maxRunsOfNote = 3;
+
+const namedRun = (source: NoteSource): NamedRun =>
+  'seed' in source
+    ? { id: source.id, name: describeConfiguration(source), ...(source.missing && { missing: true }) }
+    : { id: source.id ?? '', name: `kept finding ${source.name}` };
+
 /** The campaign's metadata, without its runs. */
 export function headOf(campaign: CampaignRecord, conclusion: Conclusion | undefined): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
-  const notes = notesInCampaign(campaign);
+  const notes = notesWithSources(campaign).map(({ text, sources }) => ({
+    text,
+    runs: sources.slice(0, maxRunsOfNote).map(namedRun),
+    otherRuns: Math.max(0, sources.length - maxRunsOfNote),
+  }));
   const reached = [...saturationOf(campaign).map((line) => `the search ${line}`), ...reachedInCampaign(campaign)];
   const untested = untestedIn(campaign).map(describeUntested);
-  const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
-  const triagedRuns = campaign.runs.filter(({ accepted, whyNew }) => accepted !== undefined || whyNew !== undefined);
   const kept = campaign.kept?.map((result) => {
     const { verdict, id = '' } = result;
     return { verdict, id, label: labelOfKept(result), text: describeKept(result) };
@@ -74,8 +83,6 @@ export function headOf(campaign: CampaignRecord, conclusion: Conclusion | undefi
     ...(reached.length > 0 && { reached }),
     ...(notes.length > 0 && { notes }),
     ...(measured.length > 0 && { availability: availabilityTable(measured) }),
-    ...(repeatedRuns.length > 0 && { repeatedRuns }),
-    ...(triagedRuns.length > 0 && { triagedRuns }),
     ...(kept && { kept }),
     ...(tolerance.length > 0 && { tolerance }),
     ...(endedAt === undefined ? {} : { endedAt, ...(conclusion?.head ?? { gaps: gapsOf(campaign) }) }),

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { linkToCampaign } from '../../report/navigation.ts';
 import { isReplayable, type Overview, overviewOf } from '../../report/overview/overview.ts';
 import { markLatest } from '../../store/layout.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
@@ -21,11 +22,20 @@ export interface FinishedCampaign {
 export async function finishCampaign(store: string, record: CampaignRecord): Promise<FinishedCampaign> {
   const overview = inPlanOrder(overviewOf(record.runs), record);
   const finished = { store, record, overview, conclusion: await conclusionOf(record) };
+  await linkOtherReports(store, record);
   try {
     return { ...finished, page: (await writeCampaignPage(store, record)).path };
   } catch (error) {
     // The results remain valid without the page.
     return { ...finished, pageError: describeCaughtError('the page could not be written', error) };
+  }
+}
+
+/** The records of races and of shrunk runs do not name their campaign, so their reports have no link to it yet. */
+async function linkOtherReports(store: string, { id: campaign, runs }: CampaignRecord): Promise<void> {
+  for (const { id, races, shrunk } of runs) {
+    if (races !== undefined && id !== '') await linkToCampaign(join(store, id), campaign);
+    if (shrunk?.id !== undefined) await linkToCampaign(join(store, shrunk.id), campaign);
   }
 }
 

@@ -11,6 +11,7 @@ export class CampaignIndex {
   readonly #runs: RunIndex;
   readonly #changedMs = new Map<string, number>();
   readonly #heads = new Map<string, CampaignHead>();
+  #unread = 0;
 
   constructor(store: string, runs: RunIndex) {
     this.#store = store;
@@ -22,12 +23,23 @@ export class CampaignIndex {
     return [...this.#heads.values()].sort((a, b) => (a.id < b.id ? 1 : -1));
   }
 
+  /** The number of records that are being read in the background. */
+  get unread(): number {
+    return this.#unread;
+  }
+
   /**
    * Reads the changed records: the newest before returning, the others in the background. Call after
    * `RunIndex.refresh`.
    */
   async refresh(): Promise<void> {
-    const changed = (await campaignIds(this.#store)).reverse().filter((id) => {
+    const ids = new Set((await campaignIds(this.#store)).reverse());
+    for (const id of this.#changedMs.keys()) {
+      if (ids.has(id)) continue;
+      this.#changedMs.delete(id);
+      this.#forget(id);
+    }
+    const changed = [...ids].filter((id) => {
       const changedMs = lastChangeMs(campaignDirectory(this.#store, id));
       const hasChanged = this.#changedMs.get(id) !== changedMs;
       this.#changedMs.set(id, changedMs);
@@ -35,16 +47,29 @@ export class CampaignIndex {
     });
     const [newest, ...others] = changed;
     if (newest !== undefined) await this.#read(newest);
-    void others.reduce((before, id) => before.then(() => this.#read(id)), Promise.resolve());
+    void this.#readAll(others);
+  }
+
+  async #readAll(ids: readonly string[]): Promise<void> {
+    this.#unread += ids.length;
+    for (const id of ids) {
+      await this.#read(id);
+      this.#unread--;
+    }
   }
 
   async #read(id: string): Promise<void> {
     const campaign = await readCampaign(this.#store, id).catch(skipNewer);
-    if (campaign === undefined) return;
-    this.#heads.set(id, headOf(campaign, await conclusionOf(campaign)));
-    for (const [i, run] of campaign.runs.entries()) {
-      if (this.#runs.has(run.id)) continue;
-      this.#runs.put({ ...run, id: run.id === '' ? `campaigns/${id}/${i}` : run.id, campaign: id, missing: true });
-    }
+    const conclusion = campaign && (await conclusionOf(campaign));
+    if (campaign === undefined || !this.#changedMs.has(id)) return this.#forget(id);
+    this.#heads.set(id, { ...headOf(campaign, conclusion), id });
+    this.#runs.setEntries(
+      id,
+      campaign.runs.map((run, at) => ({ ...run, id: run.id || `campaigns/${id}/${at}` })),
+    );
+  }
+
+  #forget(id: string): void {
+    if (this.#heads.delete(id)) this.#runs.setEntries(id, []);
   }
 }

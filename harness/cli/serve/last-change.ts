@@ -6,10 +6,10 @@ const settledMs = 1_000;
 
 /**
  * The modification time of a path, or 0 if it does not exist. For a very recent change it returns the current time, so
- * equal results always mean that nothing has changed.
+ * equal results always mean that nothing has changed. A zip file from another time zone may have future times.
  */
 export function lastChangeMs(path: string): number {
   const changedMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const nowMs = now().getTime();
-  return nowMs - changedMs > settledMs ? changedMs : nowMs;
+  return Math.abs(nowMs - changedMs) > settledMs ? changedMs : nowMs;
 }

@@ -2,12 +2,7 @@ import { join } from 'node:path';
 import type { LiveRun } from '../../report/overview/updates.ts';
 import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
-import { now } from '../../support/host.ts';
-import { lastChangeMs } from './last-change.ts';
 import { LiveHistory } from './live-history.ts';
-
-/** Checking a long history can take this long without any write to disk. After that, a run counts as interrupted. */
-const maxIdleMs = 120_000;
 
 /** Tracks the runs in progress, each from when it is first seen. */
 export class LiveRuns {
@@ -18,20 +13,15 @@ export class LiveRuns {
     this.#store = store;
   }
 
-  /** Given the runs without a verdict, returns the state of those still in progress. */
-  async poll(open: readonly string[]): Promise<LiveRun[]> {
-    const isLive = new Set(open.filter((id) => this.#isLive(id)));
-    for (const id of this.#followed.keys()) if (!isLive.has(id)) this.#leave(id);
-    const live = await Promise.all([...isLive].map((id) => this.#pollRun(id)));
+  /** The progress of the running runs that have a history. */
+  async poll(running: readonly string[]): Promise<LiveRun[]> {
+    for (const id of this.#followed.keys()) if (!running.includes(id)) this.#leave(id);
+    const live = await Promise.all(running.map((id) => this.#pollRun(id)));
     return live.filter((run) => run !== undefined);
   }
 
   close(): void {
     for (const id of this.#followed.keys()) this.#leave(id);
-  }
-
-  #isLive(id: string): boolean {
-    return now().getTime() - lastChangeMs(join(this.#store, id, files.history)) < maxIdleMs;
   }
 
   async #pollRun(id: string): Promise<LiveRun | undefined> {

@@ -1,8 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as othersTurn } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { RunDot } from '../../report/overview/overview.ts';
 import { dotOf } from '../../report/overview/run-dot.ts';
+import { isListedDirectory } from '../../store/listed-directories.ts';
 import { readHead } from '../../store/record-heads.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { lastChangeMs } from './last-change.ts';
@@ -29,11 +31,14 @@ interface IndexEntry {
 export class RunIndex {
   readonly #store: string;
   readonly #groups = new Map<string, Group>();
+  /** The runs according to their directories, according to the records of campaigns, and both combined. */
+  readonly #stored = new Map<string, RunDot>();
+  readonly #entries = new Map<string, RunDot>();
   readonly #runs = new Map<string, IndexEntry>();
   readonly #gone = new Map<string, number>();
   /** Newest last. */
   #unread: string[] = [];
-  /** The modification times of the directories in `open`. */
+  /** The modification times of runs without a verdict, and of races, which may be resumed. */
   readonly #open = new Map<string, number>();
   #reading = false;
   #version = 0;
@@ -52,13 +57,8 @@ export class RunIndex {
     return this.#unread.length;
   }
 
-  /** The directories that may still change: runs without a verdict, and races, which may be resumed. */
-  get open(): string[] {
-    return [...this.#open.keys()];
-  }
-
-  has(id: string): boolean {
-    return this.#groups.get(id.split('/', 1)[0]!)?.runs.has(id) ?? false;
+  get running(): string[] {
+    return [...this.#open.keys()].filter((id) => this.#stored.get(id)?.isRunning);
   }
 
   get(id: string): RunDot | undefined {
@@ -72,9 +72,12 @@ export class RunIndex {
     return { runs: runs.sort((a, b) => a.version - b.version), gone };
   }
 
-  put(dot: RunDot): void {
-    this.#gone.delete(dot.id);
-    this.#runs.set(dot.id, { dot, version: ++this.#version });
+  /** Replaces the entries of a campaign's record. */
+  setEntries(campaign: string, entries: readonly RunDot[]): void {
+    const before = [...this.#entries.values()].filter((entry) => entry.campaign === campaign);
+    for (const { id } of before) this.#entries.delete(id);
+    for (const entry of entries) this.#entries.set(entry.id, { ...entry, campaign });
+    for (const { id } of [...before, ...entries]) this.#publish(id);
   }
 
   /** Scans for changes. The newest runs are read before this returns, and the others in the background. */
@@ -82,7 +85,9 @@ export class RunIndex {
     const groups = directoriesIn(this.#store).filter((name) => name !== 'campaigns');
     for (const name of new Set([...this.#groups.keys(), ...groups])) this.#list(name);
     this.#unread.sort(byTime);
-    for (const [id, changedMs] of this.#open) if (lastChangeMs(join(this.#store, id)) !== changedMs) this.#read(id);
+    // A killed process leaves its directory unchanged.
+    for (const [id, changedMs] of this.#open)
+      if (this.#stored.get(id)?.isRunning || lastChangeMs(join(this.#store, id)) !== changedMs) this.#read(id);
     if (this.#reading) return;
     this.#reading = true;
     void this.#readAll();
@@ -115,24 +120,50 @@ export class RunIndex {
     const head = readHead(join(this.#store, id));
     if (head?.verdict === undefined || head.kind === 'races') this.#open.set(id, changedMs);
     else this.#open.delete(id);
-    if (head !== undefined) this.put(dotOf(id, head.run, head.verdict));
+    if (head === undefined) this.#stored.delete(id);
+    else this.#stored.set(id, { ...dotOf(id, head.run, head.verdict), ...(head.isRunning && { isRunning: true }) });
+    this.#publish(id);
   }
 
   #forget(id: string): void {
     this.#open.delete(id);
     this.#unread = this.#unread.filter((unread) => unread !== id);
-    const dot = this.get(id);
-    if (dot?.campaign !== undefined)
-      this.put({ ...dot, missing: true }); // the campaign's record still lists it
-    else if (this.#runs.delete(id)) this.#gone.set(id, ++this.#version);
+    this.#stored.delete(id);
+    this.#publish(id);
+  }
+
+  #publish(id: string): void {
+    const stored = this.#stored.get(id);
+    const isListed = this.#groups.get(id.split('/', 1)[0]!)?.runs.has(id);
+    if (isListed && stored === undefined && !this.#open.has(id)) return; // not read yet
+    const dot = combined(stored, this.#entries.get(id));
+    if (isDeepStrictEqual(dot, this.get(id))) return;
+    if (dot === undefined) {
+      this.#runs.delete(id);
+      this.#gone.set(id, ++this.#version);
+    } else {
+      this.#gone.delete(id);
+      this.#runs.set(id, { dot, version: ++this.#version });
+    }
   }
 }
 
-/** Excludes symbolic links such as `latest`. */
+/**
+ * A finished run belongs to a campaign only if its record lists it. The directories of trials and first attempts also
+ * name the campaign, and those of races do not.
+ */
+function combined(stored: RunDot | undefined, entry: RunDot | undefined): RunDot | undefined {
+  if (stored === undefined) return entry && { ...entry, missing: true };
+  const { campaign: _, ...run } = stored;
+  if (entry?.campaign === undefined) return stored.isRunning ? stored : run;
+  const isPlainPass = run.verdict === 'pass' && entry.verdict === 'pass' && entry.firstAttempt === undefined;
+  return { ...run, campaign: entry.campaign, ...(!isPlainPass && { entry }) };
+}
+
 function directoriesIn(path: string): string[] {
   try {
     const entries = readdirSync(path, { withFileTypes: true });
-    return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+    return entries.filter(isListedDirectory).map(({ name }) => name);
   } catch {
     return [];
   }

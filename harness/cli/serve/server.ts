@@ -8,13 +8,13 @@ import { htmlDocument } from '../../report/html.ts';
 import type { RunDetails } from '../../report/overview/updates.ts';
 import { h } from '../../report/preact.js';
 import { shippedBundle } from '../../report/shipped-bundle.ts';
-import { reportPage } from '../../report/write-report.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
 import { readHead } from '../../store/record-heads.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { rejectionOf } from './guard.ts';
 import { jsonReply, ownPolicy, type Reply, reportPolicy, sendReply } from './replies.ts';
+import { servedReport } from './served-report.ts';
 import { openInStore, runInStore } from './store-file.ts';
 import { StoreUpdates } from './store-updates.ts';
 
@@ -96,7 +96,7 @@ async function handleRequest(request: IncomingMessage, { store, updates, page }:
       return run === undefined ? notFound : jsonReply(await recordsOf(run));
     }
     case 'store':
-      return fileOf(store, path);
+      return fileOf(store, path, updates);
     default:
       return notFound;
   }
@@ -120,13 +120,11 @@ async function recordsOf(run: string): Promise<RunDetails> {
   };
 }
 
-/** A running or interrupted run has no report yet, so one is rendered from its current files without being stored. */
-async function fileOf(store: string, path: string): Promise<Reply> {
-  const isReport = path.endsWith(`/${files.report}`);
-  const form = isReport ? { type: 'text/html', policy: reportPolicy } : {};
+async function fileOf(store: string, path: string, updates: StoreUpdates): Promise<Reply> {
+  if (path.endsWith(`/${files.report}`)) {
+    const page = await servedReport(store, dirname(path), updates);
+    return page === undefined ? notFound : { type: 'text/html', policy: reportPolicy, body: page };
+  }
   const file = await openInStore(store, path);
-  if (file !== undefined) return { ...form, body: file };
-  const run = isReport ? await runInStore(store, dirname(path)) : undefined;
-  if (run === undefined) return notFound;
-  return { ...form, body: await reportPage(run) };
+  return file === undefined ? notFound : { body: file };
 }

@@ -17,6 +17,8 @@ export interface Report {
   readonly run: RunRecord | undefined;
   /** Absent if the run was interrupted before it was checked. */
   readonly verdict: VerdictRecord | undefined;
+  /** Only in a served page: the verdict is still to come. */
+  readonly isRunning?: true;
   /** The isolation checker's finding for transactions that are not linearizable. */
   readonly isolation?: Finding;
   /** For transactions: descriptions of the isolation level that was checked and the strongest that held. */

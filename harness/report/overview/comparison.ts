@@ -19,7 +19,7 @@ type Properties = Readonly<Record<string, string | undefined>>;
 /** Compares two runs section by section, omitting rows that are empty for both. */
 export function comparisonOf(a: RunDetails, b: RunDetails): readonly ComparisonSection[] {
   const parts: readonly (readonly [string, (details: RunDetails) => Properties])[] = [
-    ['Outcome', ({ verdict, head }) => outcome(verdict ?? head?.verdict)],
+    ['Outcome', ({ verdict, head }) => (head?.isRunning ? { verdict: 'running' } : outcome(verdict ?? head?.verdict))],
     ['Races', races],
     ['Configuration', ({ run, head }) => ({ ...subject(run ?? head?.run), ...(run && plan(run)) })],
     ['Operations', operations],

@@ -19,6 +19,8 @@ export interface RunDot {
   /** ISO 8601. */
   readonly startedAt: string;
   readonly verdict: VerdictKind | 'interrupted' | 'error';
+  /** Only from the server: the verdict is `interrupted`, because it is still to come. See `stateOf`. */
+  readonly isRunning?: true;
   /** See `Diagnosis`. Falls back to the verdict's reason. */
   readonly headline: string;
   /** The kind of failure, used for grouping; empty if the run did not fail. */
@@ -31,6 +33,8 @@ export interface RunDot {
   readonly commit?: string;
   /** The id of the campaign that ran it. */
   readonly campaign?: string;
+  /** Only from the server: its entry in that campaign's record, unless the run simply passed. See `runsOfCampaign`. */
+  readonly entry?: RunDot;
   /** The run that this one repeats, which an overload left undecided. */
   readonly firstAttempt?: { readonly id: string; readonly why: string; readonly overload: string };
   /** The run's directory was deleted or never existed, so only the campaign's record remains. */
@@ -53,6 +57,17 @@ export interface RunDot {
   /** For a suspect that lasts: what replays with fewer faults have shown. */
   readonly investigation?: Investigation;
 }
+
+export const stateOf = ({ verdict, isRunning }: RunDot): RunDot['verdict'] | 'running' =>
+  isRunning ? 'running' : verdict;
+
+/** The runs as the campaign has judged them. For example, a run with only accepted findings has passed. */
+export const runsOfCampaign = (runs: readonly RunDot[], id: string): RunDot[] =>
+  runs.filter(({ campaign }) => campaign === id).map((run) => run.entry ?? run);
+
+/** A stored command names the run `id` by the path that its store had at the time. */
+export const withRunPath = (command: readonly string[], id: string, path: string): string[] =>
+  command.map((word) => (id !== '' && `/${word}`.endsWith(`/${id}`) ? path : word));
 
 export interface Investigation {
   readonly result: string;

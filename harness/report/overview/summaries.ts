@@ -1,4 +1,4 @@
-import { count, counted } from '../../support/format.ts';
+import { count, counted, describeNemesis } from '../../support/format.ts';
 import type { RunDot } from './overview.ts';
 
 /** Includes errors, where the run could not be executed. */
@@ -12,11 +12,26 @@ export function seedOrRaces({ seed, races }: Pick<RunDot, 'seed' | 'races'>): st
   return (races.length > names.length ? [...names, '…'] : names).join(', ') || 'no results';
 }
 
+/** `set with kill, seed 42`. */
+export const describeConfiguration = (run: RunDot): string =>
+  `${run.workload} with ${describeNemesis(run.nemesis)}, ${seedOrRaces(run)}`;
+
+/** `2026-12-22 15:26`, in UTC like the names of run directories. */
+export const formatMinute = (iso: string): string => iso.slice(0, 16).replace('T', ' ');
+
 export const failedOf = (runs: readonly RunDot[]): string =>
   `${count(runs.filter(isFailure).length)} of ${count(runs.length)} failed`;
 
-/** Reports only the most severe outcome: `1 of 10 failed`, else `3 of 10 undecided`, else `10 passed`. */
+/** `10 passed, 1 running`. */
 export function summarizeCell(runs: readonly RunDot[]): string {
+  const ended = runs.filter(({ isRunning }) => !isRunning);
+  if (ended.length === runs.length) return summarizeEnded(runs);
+  const running = `${count(runs.length - ended.length)} running`;
+  return ended.length === 0 ? running : `${summarizeEnded(ended)}, ${running}`;
+}
+
+/** Reports only the most severe outcome: `1 of 10 failed`, else `3 of 10 undecided`, else `10 passed`. */
+function summarizeEnded(runs: readonly RunDot[]): string {
   if (runs.some(isFailure)) return failedOf(runs);
   const undecided = runs.filter(({ verdict }) => verdict !== 'pass').length;
   return undecided > 0 ? `${count(undecided)} of ${count(runs.length)} undecided` : `${count(runs.length)} passed`;

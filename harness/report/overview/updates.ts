@@ -15,7 +15,9 @@ export interface StoreUpdate {
   readonly runs: readonly RunDot[];
   /** Ids of runs that were deleted. */
   readonly gone: readonly string[];
-  /** The number of runs that have not been sent yet. */
+  /** Relative to the server's working directory. */
+  readonly storePath: string;
+  /** The number of runs and campaigns that have not been sent yet. */
   readonly behind: number;
   /** Newest first. */
   readonly campaigns: readonly CampaignHead[];
@@ -44,15 +46,22 @@ export interface CampaignHead {
   /** Each with the way to test it. */
   readonly untested?: readonly string[];
   readonly reached?: readonly string[];
-  readonly notes?: readonly string[];
+  readonly notes?: readonly CampaignNote[];
   readonly availability?: AvailabilityTable;
-  /** The runs with a `firstAttempt`, which their own directories do not record. */
-  readonly repeatedRuns?: readonly RunDot[];
-  /** The runs that show accepted or new findings, which their own directories do not record either. */
-  readonly triagedRuns?: readonly RunDot[];
   readonly kept?: readonly KeptRow[];
   /** Why undecided runs are tolerated, or not. */
   readonly tolerance?: readonly string[];
+}
+
+export interface CampaignNote {
+  readonly text: string;
+  /** The first few runs that it is about, and the number of the others. */
+  readonly runs: readonly NamedRun[];
+  readonly otherRuns: number;
+}
+
+export interface NamedRun extends Pick<RunDot, 'id' | 'missing'> {
+  readonly name: string;
 }
 
 export interface CoverageTable {

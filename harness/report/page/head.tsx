@@ -17,7 +17,7 @@ import { Violation } from './first-screen/violation.tsx';
 /** The verdict, headline and summary sentence. */
 export function Head({ report }: { readonly report: Report }) {
   const { verdict, problems } = report;
-  const kind = verdict?.verdict ?? 'interrupted';
+  const kind = verdict?.verdict ?? (report.isRunning ? 'running' : 'interrupted');
   const diagnosis = verdict?.diagnosis;
   const overload = verdict && overloadOf(verdict, report.run);
   const notes = verdict === undefined ? [] : mergedNotes(notesOf(verdict));
@@ -97,10 +97,10 @@ function UnusualResponseNotice({ unusual }: { readonly unusual: UnusualResponse 
   );
 }
 
-function headlineOf({ verdict }: Report): string {
+function headlineOf({ verdict, isRunning }: Report): string {
   switch (verdict?.verdict) {
     case undefined:
-      return 'The run ended before it was checked';
+      return isRunning ? 'The run is in progress; reload to see more' : 'The run ended before it was checked';
     case 'pass':
       return 'No violation found';
     case 'undecided':
@@ -113,7 +113,7 @@ function headlineOf({ verdict }: Report): string {
 }
 
 function sentenceOf({ verdict, run, counts }: Report): string {
-  if (verdict === undefined) return 'This report shows the data recorded up to that point.';
+  if (verdict === undefined) return 'This report shows the data recorded so far.';
   if (verdict.verdict !== 'pass') return verdict.why;
   const faults = describeFaults({ run, verdict });
   const underFaults = faults === undefined ? '' : `, under ${faults}`;

@@ -12,6 +12,7 @@ import { describeNetwork } from '../../environments/cluster/network-choice.ts';
 import { FaultJournal } from '../../environments/control/fault-journal.ts';
 import { createRunDirectory, writeRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
+import { runningMarker } from '../../store/running.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
 import { describeDiskErrorOfRun } from '../../support/disk-errors.ts';
 import { monotonicMs, now, watchLoopLag } from '../../support/host.ts';
@@ -66,7 +67,7 @@ export interface Attempt extends Pick<RunOptions, 'earlierLoop' | 'tracedCalls' 
 export async function attemptRun(directory: string, given: Attempt, findBlame?: FindBlame): Promise<Outcome> {
   const { plan, store } = given;
   const driver = given.driver ?? (await driverFor(plan, given.schedule));
-  for (const name of await readdir(directory)) removeTree(join(directory, name));
+  for (const name of await readdir(directory)) if (name !== runningMarker) removeTree(join(directory, name));
   const full = new AbortController();
   const open = (path: string): HistoryFile =>
     new HistoryFile(path, (error) => full.abort(describeDiskErrorOfRun(error, store) ?? `store: ${String(error)}`));

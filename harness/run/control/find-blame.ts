@@ -1,3 +1,4 @@
+import { markRunning } from '../../store/running.ts';
 import { describeDiskErrorOfRun } from '../../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { monotonicMs } from '../../support/host.ts';
@@ -34,6 +35,7 @@ async function runControl(attempt: Attempt, { request, ...control }: ControlRun)
   let directory: string | undefined;
   try {
     directory = await newDirectory(store, plan);
+    using _running = markRunning(directory);
     return await attemptRun(directory, { ...common, ...control, plan, isControl: true });
   } catch (error) {
     if (error instanceof EnvironmentError || error instanceof UsageError || describeDiskErrorOfRun(error, store))

@@ -1,9 +1,13 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { spawnSync } from 'node:child_process';
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createRunDirectory, writeRunRecord, writeVerdictRecord } from '../../../harness/store/layout.ts';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { runsIn } from '../../../harness/campaign/merge/merge-runs.ts';
+import { linkAsMaelstrom } from '../../../harness/extensions/maelstrom/cli/store-links.ts';
+import { createRunDirectory, markLatest, writeRunRecord, writeVerdictRecord } from '../../../harness/store/layout.ts';
 import type { RunRecord, VerdictRecord } from '../../../harness/store/run-record.ts';
+import { markRunning } from '../../../harness/store/running.ts';
 import { type RunFilter, storedRuns } from '../../../harness/store/stored-runs.ts';
 import { sampleRun, sampleVerdict } from './sample-run.ts';
 
@@ -19,6 +23,13 @@ async function storedRun(changes: Partial<RunRecord>, verdict?: VerdictRecord) {
   await writeRunRecord(directory, run);
   if (verdict !== undefined) await writeVerdictRecord(directory, verdict);
   return directory;
+}
+
+async function copyOfStore(): Promise<string> {
+  const copy = await mkdtemp(join(tmpdir(), 'faultline-copy-'));
+  onTestFinished(() => rm(copy, { recursive: true, force: true }));
+  await cp(store, copy, { recursive: true, dereference: true });
+  return copy;
 }
 
 const seeds = async (filter?: RunFilter, limit?: number) =>
@@ -65,6 +76,29 @@ describe('the runs of a store', () => {
     await writeFile(join(await storedRun({ seed: 2 }), 'run.json'), '{"format"');
     await writeFile(join(store, 'notes.txt'), 'mine');
     expect(await seeds()).toEqual([1]);
+  });
+
+  test('are listed once in a copy that has followed the links', async () => {
+    const directory = await storedRun({ seed: 1 }, sampleVerdict());
+    await markLatest(store, directory);
+    await linkAsMaelstrom(store, directory, sampleRun());
+    expect(await storedRuns(await copyOfStore())).toMatchObject([{ seed: 1 }]);
+    expect(await runsIn(await copyOfStore())).toHaveLength(1);
+  });
+
+  test('are running only while their process writes that very directory', async () => {
+    const directory = await storedRun({ seed: 1 });
+    {
+      using _ = markRunning(directory);
+      expect(await storedRuns(store)).toMatchObject([{ verdict: 'running' }]);
+      expect(await storedRuns(await copyOfStore())).toMatchObject([{ verdict: 'interrupted' }]);
+    }
+    expect(await storedRuns(store)).toMatchObject([{ verdict: 'interrupted' }]);
+
+    const module = new URL('../../../harness/store/running.ts', import.meta.url);
+    const killed = `(await import('${module}')).markRunning(process.argv[1]); process.kill(process.pid, 'SIGKILL')`;
+    expect(spawnSync(process.execPath, ['--input-type=module', '-e', killed, directory]).signal).toBe('SIGKILL');
+    expect(await storedRuns(store)).toMatchObject([{ verdict: 'interrupted' }]);
   });
 
   test('are empty if the store does not exist', async () => {

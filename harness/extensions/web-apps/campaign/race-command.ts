@@ -12,6 +12,7 @@ import type { Checkpoint } from '../../../campaign/resume/checkpoint.ts';
 import type { Executor, JobKind } from '../../../run/jobs/job.ts';
 import { files } from '../../../store/names.ts';
 import { type RaceVerdict, raceRecordSchema } from '../../../store/race-record.ts';
+import { markRunning } from '../../../store/running.ts';
 import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { finishedOf, joinParts, whole } from '../race/derive/choose/parts.ts';
@@ -83,6 +84,7 @@ export class RaceCommand {
   async run(executor: Executor): Promise<StoredRaces> {
     const { store, signal, checkpoint, shard, request } = this.#options;
     const head = recordOf(this.#plan, checkpoint.startedAt);
+    using _ = markRunning(this.#directory);
     const interrupted = await readRecord(join(this.#directory, files.races), 'races', raceRecordSchema);
     const notes = [...(interrupted?.notes ?? [])];
     const jobs = this.#jobs();

@@ -1,3 +1,4 @@
+import { markRunning } from '../../../store/running.ts';
 import { now } from '../../../support/host.ts';
 import type { RecordingRequest } from '../race/derive/record/source.ts';
 import { planRaces, type RacePlan } from '../race/plan.ts';
@@ -59,6 +60,7 @@ export async function raceInChildProcess(
   const names = unit.request.race === undefined ? [] : [unit.request.race];
   const plan = planRaces(request, names);
   const directory = await createRaceDirectory(store, recordOf(plan, now()));
+  using _ = markRunning(directory);
   const sessions = new Sessions(plan, () => new SessionProcess(request, names, { store, directory, signal }));
   const done = await sessions.run(unit);
   const notes = await sessions.stop();

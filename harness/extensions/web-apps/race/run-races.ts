@@ -7,6 +7,7 @@ import { writeFileAtomic } from '../../../store/atomic-file.ts';
 import { createRunDirectory, markLatest } from '../../../store/layout.ts';
 import { files } from '../../../store/names.ts';
 import type { RaceRecord, RaceVerdict } from '../../../store/race-record.ts';
+import { markRunning } from '../../../store/running.ts';
 import { now, requireWritable } from '../../../support/host.ts';
 import { saveAuditProgress } from './derive/report/audit-progress.ts';
 import { saveRaces } from './derive/report/saved-races.ts';
@@ -34,6 +35,7 @@ export interface StoredRaces {
 export async function runRaces(plan: RacePlan, run: RaceRun): Promise<StoredRaces> {
   const record = recordOf(plan, now());
   const directory = await createRaceDirectory(run.store, record);
+  using _ = markRunning(directory);
   const session = new RaceSession(plan, { ...run, directory });
   try {
     for (const selection of plan.audit ? [{}] : plan.tasks.map(({ race }) => ({ race: race.name })))
@@ -44,7 +46,7 @@ export async function runRaces(plan: RacePlan, run: RaceRun): Promise<StoredRace
   } finally {
     record.notes = await session.stop();
   }
-  return storeRaces(run.store, directory, record);
+  return await storeRaces(run.store, directory, record);
 }
 
 export function recordOf({ cluster, settings }: RacePlan, start: Date, results: RaceVerdict[] = []): RaceRecord {

@@ -1,10 +1,12 @@
-import { useContext, useEffect } from 'preact/hooks';
+import { useContext, useLayoutEffect } from 'preact/hooks';
 import { counted } from '../../../support/format.ts';
 import { isLiveSoak } from '../soak.ts';
+import { isFailure } from '../summaries.ts';
 import { Campaign, Legend } from './campaign.tsx';
 import { Cells } from './cells.tsx';
 import { Compare } from './compare.tsx';
 import { Failures } from './failures.tsx';
+import { useKeptPlace } from './place.ts';
 import { linkTo, type Route, useRoute } from './route.ts';
 import { Runs } from './runs.tsx';
 import { Soaks } from './soaks.tsx';
@@ -13,6 +15,8 @@ import { useStoreUpdates } from './use-updates.ts';
 
 /** The number of runs per cell in the matrix view. */
 const lastRuns = 20;
+
+const noRuns = 'This store has no runs yet.';
 
 const views = [
   { view: '', name: 'Campaign', served: false },
@@ -31,10 +35,10 @@ export function App({ state }: { readonly state: OverviewState }) {
   const route = useRoute();
   const { served } = useContext(Store);
   const { view } = route;
-  useEffect(() => {
-    scrollTo(0, 0);
+  useKeptPlace(view, state.behind === 0);
+  useLayoutEffect(() => {
     document.title = `${document.querySelector('h1')?.textContent} · faultline`;
-  }, [view]);
+  });
   return (
     <>
       <nav aria-label="Views">
@@ -52,7 +56,7 @@ export function App({ state }: { readonly state: OverviewState }) {
           {state.connectionError}
         </p>
       )}
-      {state.behind > 0 && <p class="notice">Still loading: {counted(state.behind, 'older run')} remaining.</p>}
+      {state.behind > 0 && <p class="notice">Still loading: {counted(state.behind, 'older record')} remaining.</p>}
       {view === '' && state.soaks.some(isLiveSoak) && (
         <p class="notice">
           <a href={linkTo('soaks', { soak: state.soaks.find(isLiveSoak)?.id })}>A soak is running</a>.
@@ -83,15 +87,17 @@ function View({
       return (
         <>
           <h1>The last {lastRuns} runs of each configuration</h1>
+          {runs.length === 0 && <p>{noRuns}</p>}
           <Cells runs={runs} last={lastRuns} />
-          <Legend />
+          {runs.length > 0 && <Legend />}
         </>
       );
     case 'failures':
       return (
         <>
           <h1>Failures across all campaigns</h1>
-          <Failures runs={runs} overTime />
+          {!runs.some(isFailure) && <p>{runs.length === 0 ? noRuns : 'No run in this store has failed.'}</p>}
+          <Failures runs={runs} storePath={state.storePath} overTime />
         </>
       );
     case 'compare':

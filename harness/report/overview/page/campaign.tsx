@@ -1,8 +1,14 @@
-import { describeNemesis, duration } from '../../../support/format.ts';
+import { count, counted, duration } from '../../../support/format.ts';
 import { Availability } from '../../page/availability.tsx';
 import { Command } from '../../page/command.tsx';
-import type { RunDot } from '../overview.ts';
-import { isFailure, seedOrRaces, summarizeCampaign, summarizeFailureKinds } from '../summaries.ts';
+import { type RunDot, runsOfCampaign } from '../overview.ts';
+import {
+  describeConfiguration,
+  formatMinute,
+  isFailure,
+  summarizeCampaign,
+  summarizeFailureKinds,
+} from '../summaries.ts';
 import type { CampaignHead } from '../updates.ts';
 import { Cells } from './cells.tsx';
 import { Coverage } from './coverage.tsx';
@@ -10,22 +16,18 @@ import { CrashSearch } from './crash-search.tsx';
 import { Failures } from './failures.tsx';
 import { Kept } from './kept.tsx';
 import { Live } from './live.tsx';
+import { Notes } from './notes.tsx';
 import { linkTo, navigate } from './route.ts';
-import { formatMinute, RunLink } from './run-link.tsx';
+import { RunLink } from './run-link.tsx';
 import type { OverviewState } from './state.ts';
 
-/** Shows the selected campaign, or else the latest. */
+/** Shows the selected campaign, or else the latest. In a store without campaigns, it shows all runs. */
 export function Campaign({ state, id }: { readonly state: OverviewState; readonly id: string | undefined }) {
   const { campaigns, live } = state;
   const campaign = id === undefined ? campaigns[0] : campaigns.find((known) => known.id === id);
-  const repeated = campaign?.repeatedRuns ?? [];
-  const triaged = new Map(campaign?.triagedRuns?.map((run) => [run.id, run]));
-  const runs = state.runs
-    .map((run) => ({ ...run, ...(triaged.has(run.id) && { otherFailures: [], ...triaged.get(run.id) }) }))
-    .filter((run) => campaign === undefined || campaigns.length === 1 || run.campaign === campaign.id)
-    .filter((run) => !repeated.some(({ firstAttempt }) => firstAttempt?.id === run.id));
-  const ended = runs.filter(({ id }) => !live.some((now) => now.id === id));
-  const filter = campaigns.length > 1 ? campaign?.id : undefined;
+  if (id !== undefined && campaign === undefined) return <UnknownCampaign state={state} id={id} />;
+  const runs = campaign === undefined ? state.runs : runsOfCampaign(state.runs, campaign.id);
+  const ended = runs.filter(({ isRunning }) => !isRunning);
   const coverage = campaign?.coverage ?? [];
   if (campaign?.crash !== undefined)
     return (
@@ -48,15 +50,16 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
       {runs.some(isFailure) && <p>{summarizeFailureKinds(ended)}</p>}
       {campaign && <CampaignFacts campaign={campaign} runs={ended} />}
       {campaigns.length > 1 && <CampaignSelect campaigns={campaigns} id={campaign?.id} />}
+      {campaign && <OtherRuns runs={state.runs} />}
       <Live live={live} runs={state.runs} />
       {ended.some(isFailure) && (
         <section aria-labelledby="failures">
           <h2 id="failures">Findings</h2>
-          <Failures runs={ended} campaign={filter} />
+          <Failures runs={ended} campaign={campaign?.id} storePath={state.storePath} />
         </section>
       )}
       <Kept rows={campaign?.kept} runs={ended} />
-      <Undecided runs={ended} tolerance={campaign?.tolerance} />
+      <Undecided runs={ended} campaign={campaign} />
       {ended.length > 0 && (
         <section aria-labelledby="cells">
           <h2 id="cells">Workloads and faults</h2>
@@ -65,22 +68,46 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
           {coverage.length > 0 && <Coverage tables={coverage} runs={ended} />}
           <details open={coverage.length === 0}>
             <summary>The runs by their requested faults</summary>
-            <Cells runs={ended} campaign={filter} />
+            <Cells runs={ended} campaign={campaign?.id} />
           </details>
           <Legend />
         </section>
       )}
       <Lines id="untested" title="Not tested" lines={campaign?.untested} />
-      <Repeated runs={repeated} />
+      <Repeated runs={ended.filter(({ firstAttempt }) => firstAttempt !== undefined)} />
       <Availability table={campaign?.availability} />
       <Lines id="reached" title="What the runs reached" lines={campaign?.reached} />
-      <Lines id="notes" title="Notes" lines={campaign?.notes} />
+      <Notes notes={campaign?.notes} />
       {campaign && (
         <section aria-label="Repeat the campaign">
           <Command what="Repeat the campaign:" command={campaign.command} />
         </section>
       )}
     </>
+  );
+}
+
+function UnknownCampaign({ state, id }: { readonly state: OverviewState; readonly id: string }) {
+  if (state.behind > 0) return <h1>Loading the campaign</h1>;
+  return (
+    <>
+      <h1>No such campaign</h1>
+      <p>
+        This store has no campaign <code>{id}</code>. <a href={linkTo('')}>Show the latest results</a>.
+      </p>
+    </>
+  );
+}
+
+/** The latest campaign may have passed although a later run has failed. */
+function OtherRuns({ runs }: { readonly runs: readonly RunDot[] }) {
+  const others = runs.filter(({ campaign, isRunning }) => campaign === undefined && !isRunning);
+  if (others.length === 0) return null;
+  return (
+    <p class="other-runs muted">
+      The store also has {counted(others.length, 'run')} that no campaign counts, of which{' '}
+      {count(others.filter(isFailure).length)} failed. <a href={linkTo('runs')}>Show all runs</a>.
+    </p>
   );
 }
 
@@ -139,7 +166,7 @@ function CampaignSelect({
 
 export const Legend = () => (
   <ul class="legend">
-    {(['pass', 'violation', 'undecided', 'interrupted', 'error'] as const).map((verdict) => (
+    {(['pass', 'violation', 'undecided', 'running', 'interrupted', 'error'] as const).map((verdict) => (
       <li key={verdict}>
         <span class={`run-dot ${verdict}`} /> {verdict}
       </li>
@@ -150,31 +177,29 @@ export const Legend = () => (
 /** Lists undecided and interrupted runs with their reasons. */
 function Undecided({
   runs,
-  tolerance,
+  campaign,
 }: {
   readonly runs: readonly RunDot[];
-  readonly tolerance: CampaignHead['tolerance'];
+  readonly campaign: CampaignHead | undefined;
 }) {
   const undecided = runs.filter(({ verdict }) => verdict === 'undecided' || verdict === 'interrupted');
   if (undecided.length === 0) return null;
   return (
     <section aria-labelledby="undecided">
       <h2 id="undecided">Undecided</h2>
-      {tolerance?.map((line) => (
+      {campaign?.tolerance?.map((line) => (
         <p key={line}>{line}</p>
       ))}
       <ul>
         {undecided.slice(0, 20).map((run) => (
           <li key={run.id}>
-            <RunLink run={run}>
-              {run.workload} with {describeNemesis(run.nemesis)}, {seedOrRaces(run)}
-            </RunLink>
-            : {run.headline || (run.races ? 'still running, or ended early' : 'the run ended before it was checked')}
+            <RunLink run={run}>{describeConfiguration(run)}</RunLink>:{' '}
+            {run.headline || 'the run ended before it was checked'}
           </li>
         ))}
         {undecided.length > 20 && (
           <li>
-            <a href={linkTo('runs', { verdict: 'undecided' })}>show all</a>
+            <a href={linkTo('runs', { verdict: 'undecided', campaign: campaign?.id })}>show all</a>
           </li>
         )}
       </ul>
@@ -191,11 +216,9 @@ function Repeated({ runs }: { readonly runs: readonly RunDot[] }) {
       <ul>
         {runs.map(({ firstAttempt, ...run }) => (
           <li key={run.id}>
-            <RunLink run={run}>
-              {run.workload} with {describeNemesis(run.nemesis)}, {seedOrRaces(run)}
-            </RunLink>
-            : {run.verdict}. <RunLink run={{ ...run, id: firstAttempt?.id ?? '' }}>The first attempt</RunLink> was
-            undecided: {firstAttempt?.why}; {firstAttempt?.overload}.
+            <RunLink run={run}>{describeConfiguration(run)}</RunLink>: {run.verdict}.{' '}
+            <RunLink run={{ ...run, id: firstAttempt?.id ?? '' }}>The first attempt</RunLink> was undecided:{' '}
+            {firstAttempt?.why}; {firstAttempt?.overload}.
           </li>
         ))}
       </ul>

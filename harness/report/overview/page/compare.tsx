@@ -16,12 +16,18 @@ interface CompareProps {
 
 /** Shows two runs side by side and highlights the differences. */
 export function Compare({ a, b, runs }: CompareProps) {
-  const one = useDetails(a);
-  const other = useDetails(b);
+  const one = useDetails(a, runs);
+  const other = useDetails(b, runs);
+  const problems = [one, other].filter((details) => typeof details === 'string');
   return (
     <>
       <h1>Compare two runs</h1>
-      {a === '' || b === '' ? (
+      {problems.map((problem) => (
+        <p key={problem} class="notice" role="alert">
+          {problem}
+        </p>
+      ))}
+      {a === '' || b === '' || problems.length > 0 ? (
         <p>
           Select two runs in the <a href={linkTo('runs')}>list of runs</a>.
         </p>
@@ -35,7 +41,9 @@ export function Compare({ a, b, runs }: CompareProps) {
                 <Head run={runs.find(({ id }) => id === b)} id={b} />
               </tr>
             </thead>
-            {one && other && comparisonOf(one, other).map((part) => <Part key={part.title} {...part} />)}
+            {typeof one === 'object' &&
+              typeof other === 'object' &&
+              comparisonOf(one, other).map((part) => <Part key={part.title} {...part} />)}
           </table>
         </Scroll>
       )}
@@ -79,23 +87,25 @@ function Part({ title, lines }: ReturnType<typeof comparisonOf>[number]) {
   );
 }
 
-/** Undefined while loading; empty if the run does not exist. */
-function useDetails(id: string): RunDetails | undefined {
-  const [details, setDetails] = useState<RunDetails>();
+/** The records of a run, or the reason why there are none. Undefined while loading. */
+function useDetails(id: string, runs: readonly RunDot[]): RunDetails | string | undefined {
+  const [loaded, setLoaded] = useState<{ id: string; details: RunDetails | string }>();
+  const isRunning = runs.some((run) => run.id === id && run.isRunning);
   useEffect(() => {
     if (id === '') return;
     let isCurrent = true;
-    void detailsOf(id).then((found) => {
-      if (isCurrent) setDetails(found);
+    void detailsOf(id).then((details) => {
+      if (isCurrent) setLoaded({ id, details });
     });
     return () => {
       isCurrent = false;
     };
-  }, [id]);
-  return details;
+  }, [id, isRunning]);
+  return loaded?.id === id ? loaded.details : undefined;
 }
 
-async function detailsOf(id: string): Promise<RunDetails> {
-  const response = await fetch(`/records/${id.split('/').map(encodeURIComponent).join('/')}`);
-  return response.ok ? ((await response.json()) as RunDetails) : {};
+async function detailsOf(id: string): Promise<RunDetails | string> {
+  const response = await fetch(`/records/${id.split('/').map(encodeURIComponent).join('/')}`).catch(() => undefined);
+  if (response?.ok) return (await response.json()) as RunDetails;
+  return response?.status === 404 ? `This store has no run ${id}.` : `The run ${id} could not be loaded.`;
 }

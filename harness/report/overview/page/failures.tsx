@@ -1,32 +1,28 @@
-import { useContext } from 'preact/hooks';
 import { counted } from '../../../support/format.ts';
 import { Command } from '../../page/command.tsx';
-import { type FailureGroup, isReplayable, nextCommand, overviewOf, type RunDot } from '../overview.ts';
-import { describeRestated } from '../summaries.ts';
+import { filterOfGroup } from '../filter.ts';
+import { type FailureGroup, isReplayable, nextCommand, overviewOf, type RunDot, withRunPath } from '../overview.ts';
+import { describeRestated, formatMinute } from '../summaries.ts';
 import { linkTo } from './route.ts';
-import { describeRun, formatMinute, RunLink } from './run-link.tsx';
-import { Store } from './state.ts';
+import { describeRun, RunLink } from './run-link.tsx';
 
 interface FailuresProps {
   readonly runs: readonly RunDot[];
   readonly campaign?: string | undefined;
+  /** See `OverviewState`. */
+  readonly storePath: string | undefined;
   /** Show when each failure was first and last seen. */
   readonly overTime?: boolean;
 }
 
 /** Distinct failures, the most frequent first, each with its smallest example and the command that repeats it. */
-export function Failures({ runs, campaign, overTime = false }: FailuresProps) {
+export function Failures({ runs, ...shown }: FailuresProps) {
   const { groups, restated } = overviewOf(runs);
   return (
     <>
       <ol class="failures">
         {groups.map((group) => (
-          <Group
-            key={`${group.system} ${group.kind} ${group.fault}`}
-            group={group}
-            campaign={campaign}
-            overTime={overTime}
-          />
+          <Group key={`${group.system} ${group.kind} ${group.fault}`} group={group} {...shown} />
         ))}
       </ol>
       {restated.length > 0 && <p>{describeRestated(restated)}</p>}
@@ -34,9 +30,14 @@ export function Failures({ runs, campaign, overTime = false }: FailuresProps) {
   );
 }
 
-function Group({ group, campaign, overTime }: { readonly group: FailureGroup } & Omit<FailuresProps, 'runs'>) {
+function Group({
+  group,
+  campaign,
+  storePath,
+  overTime,
+}: { readonly group: FailureGroup } & Omit<FailuresProps, 'runs'>) {
   const { system, kind, fault, runs, smallest, isSecondary } = group;
-  const filter = isSecondary ? { also: kind } : { kind, fault };
+  const pathOf = (id: string): string => (storePath === undefined ? id : `${storePath}/${id}`);
   return (
     <li>
       <h3>
@@ -45,7 +46,7 @@ function Group({ group, campaign, overTime }: { readonly group: FailureGroup } &
         {fault && <span class="under"> with {fault}</span>}
       </h3>
       <p class="where">
-        <a href={linkTo('runs', { system, ...filter, campaign })}>{counted(runs.length, 'run')}</a>
+        <a href={linkTo('runs', { ...filterOfGroup(group), campaign })}>{counted(runs.length, 'run')}</a>
         {` · ${system} · ${[...new Set(runs.map(({ workload }) => workload))].join(', ')}`}
       </p>
       {overTime && <Seen runs={runs} />}
@@ -54,18 +55,23 @@ function Group({ group, campaign, overTime }: { readonly group: FailureGroup } &
         <span class="muted"> · {describeRun(smallest)}</span>
       </p>
       {smallest.whyNew !== undefined && !isSecondary && <p>Why it is new: {smallest.whyNew}.</p>}
-      <Account run={smallest} isSecondary={isSecondary === true} />
-      <Command what="Repeat it:" command={smallest.command} />
+      <Account run={smallest} isSecondary={isSecondary === true} pathOf={pathOf} />
+      <Command what="Repeat it:" command={withRunPath(smallest.command, smallest.id, pathOf(smallest.id))} />
     </li>
   );
 }
 
+interface AccountProps {
+  readonly run: RunDot;
+  readonly isSecondary: boolean;
+  readonly pathOf: (id: string) => string;
+}
+
 /** The story, what shrinking has shown, and the replay. */
-function Account({ run, isSecondary }: { readonly run: RunDot; readonly isSecondary: boolean }) {
-  const { path } = useContext(Store);
+function Account({ run, isSecondary, pathOf }: AccountProps) {
   const { shrunk } = run;
   const story = (shrunk?.id === undefined ? run.story : shrunk.story) ?? [];
-  const command = nextCommand(run, (id) => (path === undefined ? id : `${path}/${id}`), isSecondary);
+  const command = nextCommand(run, pathOf, isSecondary);
   return (
     <>
       {story.length > 0 && <pre class="short-story">{story.join('\n')}</pre>}

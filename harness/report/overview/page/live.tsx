@@ -1,21 +1,27 @@
 import { count, counted, seconds } from '../../../support/format.ts';
 import type { RunDot } from '../overview.ts';
+import { seedOrRaces } from '../summaries.ts';
 import type { LiveRun } from '../updates.ts';
 import { RunLink } from './run-link.tsx';
 import { nameOf } from './runs.tsx';
 
 /** Shows the progress of the runs in progress. */
 export function Live({ live, runs }: { readonly live: readonly LiveRun[]; readonly runs: readonly RunDot[] }) {
-  if (live.length === 0) return null;
-  const byId = new Map(runs.map((run) => [run.id, run]));
+  const running = runs.filter(({ isRunning }) => isRunning).reverse();
+  if (running.length === 0) return null;
+  const byId = new Map(live.map((now) => [now.id, now]));
   return (
     <section aria-labelledby="live">
       <h2 id="live">Running now</h2>
       <ul class="live">
-        {live.map((now) => {
-          const run = byId.get(now.id);
-          return run && <LiveRunItem key={now.id} now={now} run={run} />;
-        })}
+        {running.map((run) => (
+          <li key={run.id}>
+            <h3>
+              <RunLink run={run}>{nameOf(run)}</RunLink> {!run.races && <small>{seedOrRaces(run)}</small>}
+            </h3>
+            <Progress now={byId.get(run.id)} />
+          </li>
+        ))}
       </ul>
     </section>
   );
@@ -31,14 +37,13 @@ const phases: Readonly<Record<string, string>> = {
   stop: 'checking',
 };
 
-function LiveRunItem({ now, run }: { readonly now: LiveRun; readonly run: RunDot }) {
+/** Races have no history, which would show their progress. */
+function Progress({ now }: { readonly now: LiveRun | undefined }) {
+  if (now === undefined) return null;
   const { phase, atNs, loadNs = 0, timeLimitMs, operations, faults } = now;
   const { ok, failed, unknown } = operations;
   return (
-    <li>
-      <h3>
-        <RunLink run={run}>{nameOf(run)}</RunLink> <small>seed {run.seed}</small>
-      </h3>
+    <>
       <p>
         <progress
           aria-label="Workload progress"
@@ -55,6 +60,6 @@ function LiveRunItem({ now, run }: { readonly now: LiveRun; readonly run: RunDot
           ? 'no fault is active'
           : faults.map(({ text, fromNs }) => `${text} since ${seconds(fromNs)}`).join(', ')}
       </p>
-    </li>
+    </>
   );
 }

@@ -21,7 +21,7 @@ async function start(): Promise<void> {
   }
   const campaign = JSON.parse(new TextDecoder().decode(await readEmbeddedData())) as CampaignData;
   render(
-    <Store.Provider value={{ base: '../../', served: false, path: campaign.storePath }}>
+    <Store.Provider value={{ base: '../../', served: false }}>
       <App state={stateOfCampaign(campaign)} />
     </Store.Provider>,
     page,

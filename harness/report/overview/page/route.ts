@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { savePlace } from './place.ts';
 
 /** The current view. It is encoded in the URL fragment, so that every view can be linked. */
 export interface Route {
@@ -29,7 +30,7 @@ function routeOf(hash: string): Route {
 
 /** Follows a link. `quietly` adds no browser history entry, for example while the user types. */
 export function navigate(link: string, { quietly = false } = {}): void {
-  if (quietly) history.replaceState(null, '', link);
-  else location.hash = link;
+  savePlace(quietly ? link : undefined);
   if (quietly) dispatchEvent(new HashChangeEvent('hashchange'));
+  else location.hash = link;
 }

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useContext } from 'preact/hooks';
 import { counted } from '../../../support/format.ts';
-import type { RunDot } from '../overview.ts';
+import { type RunDot, stateOf } from '../overview.ts';
 import { isFailure, seedOrRaces } from '../summaries.ts';
 import { reportOf, Store } from './state.ts';
 
@@ -9,8 +9,8 @@ import { reportOf, Store } from './state.ts';
 export function Dot({ run }: { readonly run: RunDot }) {
   const report = reportOf(useContext(Store).base, run);
   const accepted = run.accepted && `accepted ${run.accepted.join(', ')}`;
-  const label = [`${run.verdict}, ${seedOrRaces(run)}`, run.headline, accepted].filter(Boolean).join(': ');
-  const attributes = { class: `run-dot ${run.verdict}`, title: label, 'aria-label': label };
+  const label = [`${stateOf(run)}, ${seedOrRaces(run)}`, run.headline, accepted].filter(Boolean).join(': ');
+  const attributes = { class: `run-dot ${stateOf(run)}`, title: label, 'aria-label': label };
   // Hundreds of passes would obstruct keyboard navigation. They remain reachable in the run list.
   const focus = isFailure(run) ? {} : { tabIndex: -1 };
   return report === undefined ? <span role="img" {...attributes} /> : <a href={report} {...attributes} {...focus} />;
@@ -32,6 +32,3 @@ export const describeRun = (run: RunDot): string =>
     ...(run.races ? [] : [counted(run.operations, 'operation')]),
     ...(run.bugs.length === 0 ? [] : [`planted bug ${run.bugs.join(', ')}`]),
   ].join(' · ');
-
-/** `2026-12-22 15:26`, in UTC like the names of run directories. */
-export const formatMinute = (iso: string): string => iso.slice(0, 16).replace('T', ' ');

@@ -1,11 +1,10 @@
-import { useState } from 'preact/hooks';
 import { count, counted } from '../../../support/format.ts';
 import { Scroll } from '../../page/scroll.tsx';
 import { type FilterName, filterRuns, valuesOf } from '../filter.ts';
-import type { RunDot } from '../overview.ts';
-import { seedOrRaces } from '../summaries.ts';
+import { type RunDot, stateOf } from '../overview.ts';
+import { formatMinute, seedOrRaces } from '../summaries.ts';
 import { linkTo, navigate, type Route } from './route.ts';
-import { Dot, formatMinute, RunLink } from './run-link.tsx';
+import { Dot, RunLink } from './run-link.tsx';
 
 const pageSize = 100;
 
@@ -16,9 +15,10 @@ interface RunsProps {
   readonly comparable: boolean;
 }
 
-/** The list of runs, newest first. Its filters are kept in the URL. */
+/** The list of runs, newest first. Its filters and its length are kept in the URL. */
 export function Runs({ runs, query, comparable }: RunsProps) {
-  const [rows, setRows] = useState(pageSize);
+  const rows = Math.max(pageSize, Number(query.rows) || 0);
+  const showMore = (): void => navigate(linkTo('runs', { ...query, rows: String(rows + pageSize) }), { quietly: true });
   const found = filterRuns(runs, query);
   const compared = runs.find(({ id }) => id === query.compare);
   return (
@@ -55,7 +55,7 @@ export function Runs({ runs, query, comparable }: RunsProps) {
         </table>
       </Scroll>
       {found.length > rows && (
-        <button type="button" onClick={() => setRows(rows + pageSize)}>
+        <button type="button" onClick={showMore}>
           Show {count(Math.min(pageSize, found.length - rows))} more
         </button>
       )}
@@ -72,7 +72,7 @@ function Row({ run, query, comparable }: { readonly run: RunDot } & Omit<RunsPro
   return (
     <tr>
       <td class="verdict">
-        <Dot run={run} /> {verdict}
+        <Dot run={run} /> {stateOf(run)}
       </td>
       <td class="prose">
         <RunLink run={run}>{nameOf(run)}</RunLink>
@@ -109,6 +109,7 @@ const labels: Readonly<Record<FilterName, string>> = {
   kind: 'Failure',
   also: 'Other failure',
   fault: 'Associated fault',
+  date: 'Date (UTC)',
   commit: 'Commit',
   campaign: 'Campaign',
   bug: 'Planted bug',
@@ -150,7 +151,7 @@ function FilterSelect({ name, runs, query }: { readonly name: FilterName } & Pic
         <option value="">any</option>
         {[...values].sort().map((value) => (
           <option key={value} value={value}>
-            {value === 'none' ? 'no faults' : value}
+            {name === 'nemesis' && value === 'none' ? 'no faults' : value}
           </option>
         ))}
       </select>

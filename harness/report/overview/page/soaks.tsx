@@ -2,8 +2,8 @@ import { useContext } from 'preact/hooks';
 import { count, counted } from '../../../support/format.ts';
 import { Command } from '../../page/command.tsx';
 import { clockTime, isLiveSoak, type SoakGroupView, type SoakView } from '../soak.ts';
+import { formatMinute } from '../summaries.ts';
 import { linkTo, navigate } from './route.ts';
-import { formatMinute } from './run-link.tsx';
 import { reportOf, Store } from './state.ts';
 
 /** Shows the selected soak, or else the latest. */

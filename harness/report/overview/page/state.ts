@@ -10,7 +10,9 @@ export interface OverviewState {
   readonly campaigns: readonly CampaignHead[];
   readonly soaks: readonly SoakView[];
   readonly live: readonly LiveRun[];
-  /** The number of stored runs that are not loaded yet. */
+  /** Without it, a command names a run relative to the store. */
+  readonly storePath?: string | undefined;
+  /** The number of stored runs and campaigns that are not loaded yet. */
   readonly behind: number;
   /** Set while the server is unreachable. */
   readonly connectionError?: string;
@@ -21,8 +23,6 @@ interface StoreLocation {
   readonly base: string;
   /** A server provides their records. */
   readonly served: boolean;
-  /** See `CampaignData.storePath`. Without it, a command names a run relative to the store. */
-  readonly path?: string | undefined;
 }
 
 export const Store = createContext<StoreLocation>({ base: '', served: false });
@@ -30,8 +30,9 @@ export const Store = createContext<StoreLocation>({ base: '', served: false });
 export const reportOf = (base: string, { id, missing }: Pick<RunDot, 'id' | 'missing'>): string | undefined =>
   missing || id === '' ? undefined : `${base}${id.split('/').map(encodeURIComponent).join('/')}/report.html`;
 
-export const stateOfCampaign = ({ runs, ...head }: CampaignData): OverviewState => ({
-  runs: [...runs].reverse(),
+export const stateOfCampaign = ({ runs, storePath, ...head }: CampaignData): OverviewState => ({
+  runs: runs.map((run) => ({ ...run, campaign: head.id })).reverse(),
+  storePath,
   campaigns: [head],
   soaks: [],
   live: [],

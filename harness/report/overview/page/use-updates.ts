@@ -36,9 +36,10 @@ async function poll(
       for (const id of update.gone) runs.delete(id);
       const changed = update.server !== cursor.server || update.runs.length + update.gone.length > 0;
       cursor = { version: update.version, server: update.server };
-      const { campaigns, soaks, live, behind } = update;
+      const { storePath, campaigns, soaks, live, behind } = update;
       show((before) => ({
         runs: changed || before === undefined ? [...runs.values()].sort(newestFirst) : before.runs,
+        storePath,
         campaigns,
         soaks,
         live,

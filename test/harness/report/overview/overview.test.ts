@@ -1,5 +1,6 @@
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { filterRuns } from '../../../../harness/report/overview/filter.ts';
+import { filterOfGroup, filterRuns } from '../../../../harness/report/overview/filter.ts';
 import { overviewOf, type RunDot } from '../../../../harness/report/overview/overview.ts';
 import { dotOf } from '../../../../harness/report/overview/run-dot.ts';
 import { summarizeCell, summarizeFailureKinds, summarizeRuns } from '../../../../harness/report/overview/summaries.ts';
@@ -52,6 +53,31 @@ describe('equal failures', () => {
     expect(summarizeFailureKinds(runs)).toBe('lost write in 3 runs, stale read in 1');
   });
 
+  test('link to exactly the runs of their group', () => {
+    const kind = fc.constantFrom('lost write', 'stale read', 'two leaders');
+    const other = fc.record(
+      { kind, headline: fc.constant(''), isRestatement: fc.constant(true as const) },
+      { requiredKeys: ['kind', 'headline'] },
+    );
+    const failure = fc.record(
+      {
+        kind,
+        system: fc.constantFrom('a', 'b'),
+        fault: fc.constantFrom('kill', 'pause'),
+        otherFailures: fc.uniqueArray(other, { selector: ({ kind }) => kind }),
+      },
+      { requiredKeys: ['kind', 'system'] },
+    );
+    const idsOf = (runs: readonly RunDot[]) => runs.map(({ id }) => id);
+    fc.assert(
+      fc.property(fc.array(failure), (failures) => {
+        const runs = [dot(), ...failures.map((one) => failed(one.kind, one))];
+        for (const group of overviewOf(runs).groups)
+          expect(idsOf(filterRuns(runs, filterOfGroup(group)))).toEqual(idsOf(group.runs));
+      }),
+    );
+  });
+
   test('without a diagnosis are grouped by their reason, ignoring keys, nodes and numbers', () => {
     const kindOf = (why: string): string => dotOf('id', sampleRun(), sampleVerdict({ verdict: 'violation', why })).kind;
     const lost = 'element 84 of key "s14" was acknowledged, and the last read misses it (and 183 more)';
@@ -84,4 +110,6 @@ test('runs are filtered by fields and by text', () => {
   expect(found({ verdict: 'failed', kind: 'lost write' })).toEqual([1]);
   expect(found({ text: 'FSYNC register' })).toEqual([1]);
   expect(found({ text: 'fsync set' })).toEqual([]);
+  expect(found({ date: '2026-01-01' })).toEqual([0, 1, 2]);
+  expect(found({ date: '2026-01-02' })).toEqual([]);
 });

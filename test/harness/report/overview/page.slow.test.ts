@@ -10,6 +10,7 @@ import { type RunningServer, serve } from '../../../../harness/cli/serve/server.
 import { writeSoakRecord } from '../../../../harness/extensions/simulation/soak/record.ts';
 import { writeVerdictRecord } from '../../../../harness/store/layout.ts';
 import { files } from '../../../../harness/store/names.ts';
+import { markRunning } from '../../../../harness/store/running.ts';
 import { storedSoak } from '../../extensions/simulation/soak/stored-record.ts';
 import { sampleVerdict } from '../../store/sample-run.ts';
 import { noBrowser, openReport, startBrowser } from '../browser.ts';
@@ -118,7 +119,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview page ${noBrowser ?? ''}`,
       expect(page.url()).toContain('#/runs?workload=lock');
       await page.goBack();
       await expect.poll(rows, pollOptions).toBe(2);
-      await page.getByRole('searchbox').fill('20261201');
+      await page.getByRole('searchbox').fill('2026-12-01');
       await expect.poll(rows, pollOptions).toBe(1);
     });
 
@@ -139,8 +140,17 @@ describe.skipIf(noBrowser !== undefined)(`the overview page ${noBrowser ?? ''}`,
 
     test('shows the progress of a live run, and then its verdict', async () => {
       const directory = await writeSampleRun(served, { operations: 5, seed: 77, verdict: null });
+      using _ = markRunning(directory);
       await open('');
       expect(await textOf('.live li')).toMatch(/seed 77 .* 5 operations: .* no fault is active/);
+      await page.locator('.live a').click();
+      await page.waitForSelector('.banner');
+      expect(await textOf('.banner')).toMatch(/^running .* The run is in progress/);
+      await page.getByRole('link', { name: 'All runs' }).click();
+      expect(await textOf('table.runs tbody tr:has-text("seed 77")')).toMatch(/^running/);
+      await page.getByRole('link', { name: 'Matrix' }).click();
+      expect(await textOf('table.cells tr:has-text("register")')).toBe('register 1 running');
+      await page.getByRole('link', { name: 'Campaign' }).click();
       const events = [
         { index: 900, time: 9e9, process: 0, type: 'invoke', f: 'read', phase: 'load' },
         { index: 901, time: 9.1e9, process: 0, type: 'ok', f: 'read', phase: 'load' },
