@@ -19,7 +19,7 @@ export async function servedReport(store: string, path: string, updates: StoreUp
   const page = stored ?? (run && (await reportPage(run, { isRunning })));
   if (page === undefined) return undefined;
   const id = decodeURIComponent(path);
-  const campaign = head?.kind === 'races' ? await updates.campaignOf(id) : head?.run.campaign;
+  const campaign = (await updates.campaignOf(id)) ?? head?.run.campaign;
   return withServerLinks(withCommandsFor(page, id, relative('', join(store, id))), campaign);
 }
 

@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import type { CampaignRecord } from '../../../../harness/campaign/record/record.ts';
 import type { RunDot } from '../../../../harness/report/overview/overview.ts';
 import { dotOf } from '../../../../harness/report/overview/run-dot.ts';
+import { readRunRecord, writeRunRecord } from '../../../../harness/store/layout.ts';
 import { readHead } from '../../../../harness/store/record-heads.ts';
 import type { RunRecord } from '../../../../harness/store/run-record.ts';
 import { sampleVerdict } from '../../store/sample-run.ts';
@@ -22,6 +23,9 @@ export async function storedDot(store: string, run: Partial<RunRecord>, failureK
           diagnosis: sampleDiagnosis({ kind: failureKind, headline: `${failureKind} at n3` }),
         });
   const directory = await writeSampleRun(store, { operations: 20, seed: run.seed ?? 1, verdict, run });
+  // As in a real record, optional fields such as `campaign` must be in their place, where listings read them.
+  const read = await readRunRecord(directory);
+  if (read.ok) await writeRunRecord(directory, read.record);
   const head = readHead(directory)!;
   return dotOf(relative(store, directory), head.run, head.verdict);
 }
