@@ -26,7 +26,7 @@ import { inspectionOfHistory, readInspection } from './read-inspection.ts';
 import { readRunHistory } from './read-run-history.ts';
 import { similarFailures } from './similar-failures.ts';
 
-const leftOut = 'this run has no timeline: --prune-passes deleted its history, or its worker did not send it';
+const leftOut = 'this run has no timeline: its history was pruned, or its worker did not send it';
 
 /** Reads a run directory. A missing or corrupt file never throws; unreadable files are listed in `problems`. */
 export async function readRunFiles(directory: string): Promise<Report> {

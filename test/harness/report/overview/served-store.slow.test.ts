@@ -115,7 +115,7 @@ describe.skipIf(noBrowser !== undefined)(`the pages of a store ${noBrowser ?? ''
     await follow('All runs');
     await expectText('[role=status]', '4 runs');
     await page.locator('tr:has-text("seed 2") .prose a').click();
-    await expectText('.banner', '--prune-passes deleted its history');
+    await expectText('.banner', 'its history was pruned');
     expect(await textOf('.banner')).toMatch(/ of 20 operations succeeded/);
     expect(await textOf('main')).not.toContain('ENOENT');
   });
