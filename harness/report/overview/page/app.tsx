@@ -89,7 +89,7 @@ function View({
           <h1>The last {lastRuns} runs of each configuration</h1>
           {runs.length === 0 && <p>{noRuns}</p>}
           <Cells runs={runs} last={lastRuns} />
-          {runs.length > 0 && <Legend />}
+          {runs.length > 0 && <Legend runs={runs} />}
         </>
       );
     case 'failures':

@@ -38,7 +38,7 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
         <CampaignFacts campaign={campaign} runs={ended} />
         {campaigns.length > 1 && <CampaignSelect campaigns={campaigns} id={campaign.id} />}
         <CrashSearch result={campaign.crash} runs={ended} />
-        <Legend />
+        <Legend runs={ended} />
         <Command what="Repeat the search:" command={campaign.command} />
       </>
     );
@@ -70,7 +70,7 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
             <summary>The runs by their requested faults</summary>
             <Cells runs={ended} campaign={campaign?.id} />
           </details>
-          <Legend />
+          <Legend runs={ended} />
         </section>
       )}
       <Lines id="untested" title="Not tested" lines={campaign?.untested} />
@@ -164,9 +164,11 @@ function CampaignSelect({
   );
 }
 
-export const Legend = () => (
+const verdicts = ['pass', 'violation', 'undecided', 'interrupted', 'error'];
+
+export const Legend = ({ runs }: { readonly runs: readonly RunDot[] }) => (
   <ul class="legend">
-    {(['pass', 'violation', 'undecided', 'running', 'interrupted', 'error'] as const).map((verdict) => (
+    {(runs.some(({ isRunning }) => isRunning) ? [...verdicts, 'running'] : verdicts).map((verdict) => (
       <li key={verdict}>
         <span class={`run-dot ${verdict}`} /> {verdict}
       </li>
