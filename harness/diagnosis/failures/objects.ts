@@ -104,5 +104,5 @@ function describeLockFailure(evidence: Evidence, op: number, f: string): Descrip
 
 const describeGenericFailure = ({ history }: Evidence, op: number, f: string): Description => ({
   kind: `unexplained ${f}`,
-  headline: `No linearization explains ${/^[aeiou]/i.test(f) ? 'an' : 'a'} ${f}${ofObject(history, [op])}`,
+  headline: `No order of operations explains ${/^[aeiou]/i.test(f) ? 'an' : 'a'} ${f}${ofObject(history, [op])}`,
 });

@@ -7,7 +7,7 @@ import { runsIn } from '../../../harness/campaign/merge/merge-runs.ts';
 import { linkAsMaelstrom } from '../../../harness/extensions/maelstrom/cli/store-links.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeVerdictRecord } from '../../../harness/store/layout.ts';
 import type { RunRecord, VerdictRecord } from '../../../harness/store/run-record.ts';
-import { markRunning } from '../../../harness/store/running.ts';
+import { markRunning, runningMarker } from '../../../harness/store/running.ts';
 import { type RunFilter, storedRuns } from '../../../harness/store/stored-runs.ts';
 import { sampleRun, sampleVerdict } from './sample-run.ts';
 
@@ -84,6 +84,18 @@ describe('the runs of a store', () => {
     await linkAsMaelstrom(store, directory, sampleRun());
     expect(await storedRuns(await copyOfStore())).toMatchObject([{ seed: 1 }]);
     expect(await runsIn(await copyOfStore())).toHaveLength(1);
+  });
+
+  test.for([
+    [1000, 'running'],
+    [600_000, 'interrupted'],
+  ] as const)('of another host, whose marker is %i ms old, are %s', async ([ageMs, verdict]) => {
+    const directory = await storedRun({ seed: 1 });
+    await writeFile(
+      join(directory, runningMarker),
+      JSON.stringify({ host: 'elsewhere', renewedMs: Date.now() - ageMs }),
+    );
+    expect(await storedRuns(store)).toMatchObject([{ verdict }]);
   });
 
   test('are running only while their process writes that very directory', async () => {
