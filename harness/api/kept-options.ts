@@ -9,6 +9,8 @@
 export interface KeptOptions {
   /** Names, files or directories. Default: all files in `faultline-findings`. */
   readonly findings?: readonly string[];
+  /** Goes on until a fix is confirmed, like `faultline test --confirm`. Default: a quick check. */
+  readonly confirm?: boolean;
   /** Replace options of the system. */
   readonly options?: Readonly<Record<string, string>>;
   /** Default: `faultline-accepted.yaml`. */

@@ -28,6 +28,7 @@ export async function testKept(
     store,
     accepted,
     signal: given.signal,
+    confirms: () => given.confirm === true,
     withSettings: (request) => plan({ ...request, options: { ...request.options, ...given.options } }).request,
   });
   const result = defined(results[0], 'each finding has a result');

@@ -64,13 +64,13 @@ export async function testKeptFindings(options: KeptOptions = {}): Promise<void>
   if (paths.length === 0) throw new Error('no kept findings; faultline keep RUN writes one');
   for (const path of paths)
     test(`kept finding ${nameOfKept(path)}`, { timeout: 0 }, async ({ signal, annotate }) => {
-      const { verdict, reason, notes, explanation } = await testKept(
+      const { verdict, state, reason, notes, explanation } = await testKept(
         path,
         { ...options, signal },
         () => import('./index.ts'),
       );
       expect(verdict, explanation).toBe('pass');
-      if (reason !== undefined || notes !== undefined) await annotate(explanation);
+      if (state === 'not recurred' || reason !== undefined || notes !== undefined) await annotate(explanation);
     });
 }
 

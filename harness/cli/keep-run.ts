@@ -8,7 +8,7 @@ import { hasVirtualTime } from '../environments/catalogue.ts';
 import { readAcceptance, soughtIn, unexplainedBy } from '../findings/kept/accepted.ts';
 import { doubtsAfterAccepting, doubtsCausedBy } from '../findings/kept/accepted-doubts.ts';
 import { faultsIn } from '../findings/kept/fault-subsets.ts';
-import { extended, identityOf } from '../findings/kept/keep.ts';
+import { enoughFailures, extended, identityOf } from '../findings/kept/keep.ts';
 import {
   type KeptContent,
   keptDirectory,
@@ -20,9 +20,11 @@ import {
 } from '../findings/kept/kept-file.ts';
 import { type FailedRun, measureTest } from '../findings/kept/measure-test.ts';
 import { portable } from '../findings/kept/project-paths.ts';
+import { requiredFaults } from '../findings/kept/test-faults.ts';
 import { readRunRecords } from '../findings/replay/baseline.ts';
 import { LocalReplayer } from '../findings/replay/local-replayer.ts';
 import { failuresOf, recurrenceIn, recurs, type Symptom } from '../findings/replay/same-violation.ts';
+import { ShrinkProgress } from '../findings/replay/shrink-progress.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import type { OtherFailure } from '../store/diagnosis.ts';
 import { isSuspect, isSuspectKind } from '../store/doubts.ts';
@@ -36,7 +38,8 @@ import { UsageError } from '../support/errors.ts';
 import { monotonicMs, requireWritable } from '../support/host.ts';
 import { withoutDirectories } from '../support/log-text.ts';
 import { oneLine } from '../support/terminal.ts';
-import { type Args, logToStderr, requiredText, text } from './command.ts';
+import { type Args, requiredText, text } from './command.ts';
+import { threadsOf } from './parallel-runs.ts';
 import { shrinkDefaults, shrinkRun, shrinkTimeOf } from './replay-shrink.ts';
 import { resolveSchedule } from './resolve-schedule.ts';
 
@@ -51,6 +54,8 @@ export interface Kept {
 const shrinkingShare = 0.85;
 /** To stop the last cluster. */
 const maxClosingMs = 6000;
+/** A frequent finding is measured by the first replay and three rounds of these. */
+const maxMeasuringJobs = 3;
 
 export async function keepRun(given: string, args: Args, signal: AbortSignal): Promise<Kept> {
   const store = resolve(requiredText(args, 'store'));
@@ -58,6 +63,7 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
   const endMs = monotonicMs() + limitMs - Math.min(maxClosingMs, limitMs / 20);
   requireFreeName(text(args, 'name'));
   requireWritable(store);
+  const threads = threadsOf(args);
   const suspect = await keepSuspect(directoryOf(given, store), args);
   if (suspect !== undefined) return suspect;
   const original = await failedRunIn(directoryOf(given, store), args);
@@ -70,52 +76,58 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
   portable(original.schedule);
   const { at, environment } = original.schedule.request;
 
+  using progress = new ShrinkProgress(limitMs);
   const earlier = (await readRecipe(original.directory)) ?? (await readReproduction(original.directory))?.cause;
   const isShrunk = earlier?.kind === sought.kind;
   let shrunk = isShrunk || at !== undefined ? original : undefined;
   if (shrunk === undefined) {
-    const request = { ...original, store, times: shrinkDefaults.times };
+    const request = { ...original, store, times: shrinkDefaults.times, enoughFailures, progress };
     const { brief, summary } = await shrinkRun(request, shrinkingShare * limitMs, signal, args);
-    for (const line of summary) logToStderr(oneLine(line));
+    for (const line of summary) progress.log(oneLine(line));
     const result = brief.dir === undefined ? undefined : await failedRunIn(brief.dir, { store });
     // A simulation can shrink to another violation of its checker, such as an outage instead of a stale read.
     if (result !== undefined && recurs(result.records.verdict, sought)) shrunk = result;
     // The stored schedule of a simulation is known to have failed, even if the bug has been fixed since.
     else if (hasVirtualTime(environment)) shrunk = original;
     if (result !== undefined && shrunk !== result)
-      logToStderr(`the shrunk run does not show '${sought.kind}', so the whole run is kept`);
+      progress.log(`the shrunk run does not show '${sought.kind}', so the whole run is kept`);
   }
   if (signal.aborted) return { lines: ['interrupted; nothing was kept'] };
   if (shrunk === undefined) return keepWithoutReplay(original, sought.failure, args);
 
-  await using replayer = new LocalReplayer(store, 1);
+  const jobs = hasVirtualTime(environment) ? Math.min(threads, maxMeasuringJobs) : 1;
+  await using replayer = new LocalReplayer(store, jobs);
   const limited = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
-  const test = await measureTest(shrunk, { replayer, sought, signal: limited, isFresh: !isShrunk });
+  const test = await measureTest(shrunk, { replayer, sought, signal: limited, isFresh: !isShrunk, jobs, progress });
   if (signal.aborted) return { lines: ['interrupted; nothing was kept'] };
-  const failure = defined(recurrenceIn(shrunk.records.verdict, sought), 'the shrunk run shows the violation');
+  const example = (test?.example ?? shrunk).records.verdict;
+  const failure = defined(recurrenceIn(example, sought), 'the shrunk run shows the violation');
   if (test === undefined) return keepWithoutReplay(original, failure, args);
   if (test.isTooRare && args.accept === undefined) return { lines: [test.sentence, tooRareAdvice] };
 
   const isSought = (other: Symptom): boolean =>
     isSuspectKind(other.kind) === isSuspectKind(sought.kind) && !sought.ignores?.({ headline: '', ...other });
   const shown = {
-    shrunk: [...failuresOf(shrunk.records.verdict), ...failedRecoveryAfter(failure, verdict)].filter(isSought),
+    shrunk: [...failuresOf(example), ...failedRecoveryAfter(failure, verdict)].filter(isSought),
     replays: test.seen.filter(isSought),
   };
   const { version, ...content } = test.content;
   const { needs, replay, recipe } = content;
-  const identity = identityOf(failure, shown, needs);
-  const doubts = doubtsField(identity.kinds, [verdict, shrunk.records.verdict]);
+  const identity = identityOf(failure, shown, requiredFaults(content));
+  const doubts = doubtsField(identity.kinds, [verdict, example]);
   const head = { version, system: record.system, ...identity, ...doubts };
-  const path = await write({ ...head, ...content }, commentOn(failure), args);
+  const open =
+    test.unsettled.length === 0 ? [] : [`Its test injects ${formatList(test.unsettled)}, which it may not need.`];
+  const path = await write({ ...head, ...content }, commentOn(failure, open), args);
   const seen = [...shown.shrunk, ...shown.replays];
   const leftOut = [...new Set(seen.map(({ kind }) => kind))].filter((kind) => !identity.kinds.includes(kind));
-  const faults = needs.length === 0 ? 'no fault' : formatList(needs);
+  const need = needs.length > 0 ? `, and needs ${formatList(needs)}` : open.length > 0 ? '' : ', and needs no fault';
   return {
     path,
     lines: [
       `${failure.headline}.`,
-      `It shows as ${formatList(identity.kinds)}, and ${recipe === undefined ? 'needs' : 'its recipe uses'} ${faults}.`,
+      `It shows as ${formatList(identity.kinds)}${need}.`,
+      ...open,
       test.sentence,
       ...leftOut.map(
         (kind) =>
@@ -256,14 +268,15 @@ function requireFreeName(name: string | undefined): void {
     throw new UsageError(`--name: ${pathOf(name)} exists; delete it, or choose another name`);
 }
 
-const commentOn = ({ headline, story = [] }: OtherFailure): string[] => [
+const commentOn = ({ headline, story = [] }: OtherFailure, notes: readonly string[] = []): string[] => [
   headline,
   ...formatStory(story).map((line) => `  ${line}`),
+  ...notes,
   'To test it: npx faultline test',
 ];
 
 async function write(content: KeptContent, comment: readonly string[], args: Args): Promise<string> {
-  const words = [content.kinds[0], ...content.needs]
+  const words = [content.kinds[0], ...requiredFaults(content)]
     .join(' ')
     .toLowerCase()
     .match(/[a-z\d]+/g) ?? ['finding'];

@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { formatList } from '../diagnosis/grammar.ts';
 import { isKnownByMessage } from '../findings/kept/accepted.ts';
 import { keptFiles, nameOfKept, readKept } from '../findings/kept/kept-file.ts';
+import { requiredFaults } from '../findings/kept/test-faults.ts';
 import { wrapText } from '../report/wrap.ts';
 import { appendAccepted, defaultAcceptedFile, readAccepted } from '../store/accepted-file.ts';
 import { UsageError } from '../support/errors.ts';
@@ -46,6 +47,7 @@ export const keep: Command = {
           defaultDescription: shrinkDefaults.time,
           describe: 'time limit for shrinking and measuring',
         },
+        jobs: { type: 'number', defaultDescription: 'one per core', describe: 'replays at a time' },
         system: { type: 'string', describe: 'your copy of the system file, for a run from another checkout' },
         option: settingOptions.option,
         json: { type: 'boolean', describe: 'print the result as a JSON object' },
@@ -69,7 +71,7 @@ export const keep: Command = {
     if (reason !== undefined && !isListed) await appendAccepted(acceptFile, [{ kept: name, reason }]);
     const isAccepted = isListed || reason !== undefined;
     const finding = readKept(path);
-    if (reason !== undefined && finding.needs.length === 0 && !isKnownByMessage(finding))
+    if (reason !== undefined && requiredFaults(finding).length === 0 && !isKnownByMessage(finding))
       warn(`${name} needs no fault, so it may hide other bugs that show as ${formatList(finding.kinds)}`);
     const accept = shellCommand(['npx', 'faultline', 'keep', name, '--accept', 'REASON']);
     const output = [
@@ -88,7 +90,7 @@ export const keep: Command = {
 async function keptOf(run: string, args: Args): Promise<Kept> {
   const sameAs = text(args, 'same-as');
   if (sameAs !== undefined) {
-    warnIgnored(args, ['name', 'shrink-time'], '--same-as changes an existing finding');
+    warnIgnored(args, ['name', 'shrink-time', 'jobs'], '--same-as changes an existing finding');
     return extendKept(sameAs, run, args);
   }
   const interrupt = onInterrupt();

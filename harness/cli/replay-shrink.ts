@@ -8,9 +8,10 @@ import { environmentNamed } from '../environments/catalogue.ts';
 import { readAcceptance, soughtIn } from '../findings/kept/accepted.ts';
 import { ExecutorReplayer } from '../findings/replay/attempts.ts';
 import { readRunRecords } from '../findings/replay/baseline.ts';
-import { describePerMinute, describeRecipeRate, describeSeconds } from '../findings/replay/describe-rate.ts';
+import { describeFrequency, describeRecipeRate, describeSeconds } from '../findings/replay/describe-rate.ts';
 import { cleanReplaysNeeded } from '../findings/replay/luck.ts';
 import type { Sought } from '../findings/replay/same-violation.ts';
+import { ShrinkProgress } from '../findings/replay/shrink-progress.ts';
 import { type ShrinkOutcome, shrinkStored } from '../findings/replay/shrink-stored.ts';
 import type { FailedRun } from '../findings/replay/shrink-work.ts';
 import type { ShrunkRun } from '../findings/replay/shrunk-run.ts';
@@ -29,11 +30,10 @@ import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes } from '../support/exit-codes.ts';
 import { counted, duration, shellCommand } from '../support/format.ts';
 import { onInterrupt } from '../support/interrupt.ts';
-import { StatusLine } from '../support/status-line.ts';
 import { oneLine, printable } from '../support/terminal.ts';
 import { nsPerMs } from '../support/time.ts';
 import { durationMs } from '../support/units.ts';
-import { type Args, flag, logToStderr, text, warnIgnored } from './command.ts';
+import { type Args, flag, text, warnIgnored } from './command.ts';
 import type { ExactReplays } from './exact-replayer.ts';
 import { parallelRuns, threadsOf } from './parallel-runs.ts';
 import { exactReplayer } from './resolve-schedule.ts';
@@ -49,7 +49,13 @@ interface ShrinkRequest {
   readonly directory: string | undefined;
   readonly store: string;
   readonly times: number;
+  /** See `ShrinkStoredOptions`. */
+  readonly enoughFailures?: number;
+  /** That of a command which goes on after shrinking. */
+  readonly progress?: ShrinkProgress;
 }
+
+type WithProgress = ShrinkRequest & { readonly progress: ShrinkProgress };
 
 interface Printed {
   readonly outcome: ExitOutcome;
@@ -87,9 +93,14 @@ export async function shrinkRun(
   signal: AbortSignal,
   args: Args,
 ): Promise<Printed> {
+  if (request.progress === undefined) {
+    using progress = new ShrinkProgress(limitMs);
+    return await shrinkRun({ ...request, progress }, limitMs, signal, args);
+  }
+  const shown = { ...request, progress: request.progress };
   if (request.schedule.request.environment !== exactReplayer?.environment)
-    return onProcesses(request, limitMs, signal, args);
-  return shrinkExactly(await exactReplayer.load(), request, limitMs, signal, args);
+    return onProcesses(shown, limitMs, signal, args);
+  return shrinkExactly(await exactReplayer.load(), shown, limitMs, signal, args);
 }
 
 const describeSizes = ({ from, to, stoppedEarly }: ShrunkRun): string =>
@@ -97,7 +108,7 @@ const describeSizes = ({ from, to, stoppedEarly }: ShrunkRun): string =>
 
 async function shrinkExactly(
   replays: ExactReplays,
-  { schedule, directory, store }: ShrinkRequest,
+  { schedule, directory, store, progress }: WithProgress,
   limitMs: number,
   signal: AbortSignal,
   args: Args,
@@ -110,7 +121,8 @@ async function shrinkExactly(
   const chosen = directory === undefined ? undefined : await soughtOf(directory, args);
   if (chosen === undefined) warnIgnored(args, ['kind'], 'it needs a stored run with a violation');
   const sought = chosen?.ignores && chosen;
-  const options = { sought, threads: threadsOf(args), store, signal: stop, notify: logToStderr, onStored };
+  const notify = (line: string): void => progress.log(line);
+  const options = { sought, threads: threadsOf(args), store, signal: stop, notify, onStored };
   const found = await replays.shrink(schedule, options);
   if (found === undefined) {
     const why = stop.aborted ? 'the first replay did not finish' : 'the simulated replay has no violation';
@@ -136,8 +148,8 @@ async function shrinkExactly(
   };
 }
 
-async function onProcesses(request: ShrinkRequest, limitMs: number, signal: AbortSignal, args: Args): Promise<Printed> {
-  const { schedule, store, times } = request;
+async function onProcesses(request: WithProgress, limitMs: number, signal: AbortSignal, args: Args): Promise<Printed> {
+  const { schedule, store, times, enoughFailures, progress } = request;
   const run = await failedRunOf(request, args);
   const planned = plan(schedule.request);
   const cores = availableParallelism();
@@ -146,7 +158,6 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
   const maxJobs = hasFastClocks ? cores : maxPacedRuns(await environmentNamed(planned.environment).cores?.());
   const fitting = parallelRuns(args, maxJobs, [planned], Number.POSITIVE_INFINITY);
   const local = new LocalExecutor({ kinds: [runKind], jobs: isExclusive(planned) ? 1 : fitting, store });
-  const progress = new StatusLine(process.stderr);
   const notify = (line: string): void => progress.log(line);
   await using executor = reportingChanges(local, commandCode([schedule.request.system], notify).digest, notify);
   notify(
@@ -155,8 +166,7 @@ async function onProcesses(request: ShrinkRequest, limitMs: number, signal: Abor
     ),
   );
   const replayer = new ExecutorReplayer(executor, args.jobs === undefined ? cores : fitting);
-  const result = await shrinkStored(run, { replayer, store, limitMs, times, signal, progress });
-  progress.clear();
+  const result = await shrinkStored(run, { replayer, store, limitMs, times, enoughFailures, signal, progress });
   if (result.error !== undefined) notify(`faultline: ${result.error}`);
   const hasViolation = (result.failed > 0 && !isSuspectKind(run.failure.kind)) || result.others.length > 0;
   const withoutViolation = result.error === undefined ? 'undecided' : 'error';
@@ -220,11 +230,14 @@ function formatOutcome(outcome: ShrinkOutcome): string {
 function summaryOf(outcome: ShrinkOutcome): string[] {
   const { shrunk, recipe, loadMs } = outcome;
   if (shrunk === undefined || loadMs === undefined) return notShrunkLines(outcome).slice(0, 1);
-  if (recipe !== undefined) return [`A recipe repeats it better than a replay. Failures: ${describeMethods(outcome)}.`];
+  if (recipe !== undefined)
+    return [
+      `Fresh runs with fixed settings (a recipe) repeat it better than a replay. Failures: ${describeMethods(outcome)}.`,
+    ];
   return [`${describeSizes(shrunk)}, and from ${formatMs(loadMs.from)} to ${formatMs(loadMs.to)}.`];
 }
 
-const methodNames = { replay: 'replays', recipe: 'recipes', original: 'the original run' } as const;
+const methodNames = { replay: 'replays', recipe: 'fresh runs', original: 'the original run' } as const;
 
 const describeMethods = ({ methods }: ShrinkOutcome): string =>
   methods
@@ -255,7 +268,7 @@ function causeLines({ rate, cause, changedKind }: ShrinkOutcome): string[] {
 function describeRate({ rate, recipe, perMinute }: ShrinkOutcome): string | undefined {
   if (recipe !== undefined) return describeRecipeRate(recipe.rate);
   if (rate === undefined || perMinute === undefined) return undefined;
-  return `It failed in ${rate.failed} of ${counted(rate.replays, 'fresh replay')}: ${describePerMinute(perMinute)}.`;
+  return `It failed in ${rate.failed} of ${counted(rate.replays, 'fresh replay')}${describeFrequency(perMinute)}.`;
 }
 
 const formatMs = (ms: number): string => duration(Math.round(ms * nsPerMs));

@@ -30,10 +30,14 @@ export const test: Command = {
       .options({
         ...settingOptions,
         'accept-file': acceptFileOption,
+        confirm: {
+          type: 'boolean',
+          describe: 'go on until luck is ruled out, to confirm a fix; this can take minutes',
+        },
         for: {
           type: 'string',
           defaultDescription: maxRecipeTest,
-          describe: 'time limit for each finding that has a recipe',
+          describe: 'time limit for each finding that is tested by fresh runs',
         },
         jobs: {
           type: 'number',
@@ -65,6 +69,8 @@ export const test: Command = {
       accepted,
       signal: interrupt.signal,
       jobs: number(args, 'jobs'),
+      confirms: () => flag(args, 'confirm'),
+      showsProgress: true,
       limitMs,
       environment: text(args, 'environment'),
       withSettings: keptSettings(args),

@@ -59,6 +59,9 @@ export class KeptInCampaign implements AsyncDisposable {
       store,
       accepted: this.#accepted,
       signal,
+      // An accepted finding hides others like it, until its fix is confirmed. With the bug, that ends at the first recurrence.
+      confirms: ({ name }) => this.#accepted.some((one) => one.name === name),
+      showsProgress: !printJson,
       environment: request.environment,
       withSettings: kept.withSettings,
       onResult(result) {

@@ -3,6 +3,7 @@ import { companionsIn } from '../../run/companions/plans.ts';
 import { summaryIn } from '../../run/jobs/run-unit.ts';
 import { describeNemesis } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
+import { LiveStatus } from '../../support/live-status.ts';
 import { StatusLine } from '../../support/status-line.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { isRun, type JobPlan, loadMsOf } from '../planning/job-plan.ts';
@@ -137,21 +138,11 @@ export function showProgress(tally: Tally): Progress {
 }
 
 /** Shows what the trials are waiting for, until the result is disposed. */
-export function showTrialProgress(waitOf: () => Wait | undefined): Disposable {
-  const line = new StatusLine(process.stderr);
-  function draw(): void {
+export const showTrialProgress = (waitOf: () => Wait | undefined): Disposable =>
+  new LiveStatus(() => {
     const wait = waitOf();
-    if (wait === undefined) line.clear();
-    else line[line.rewrites ? 'show' : 'log'](`measuring: ${describeWait(wait)}`);
-  }
-  const timer = setInterval(draw, line.rewrites ? redrawEveryMs : logEveryMs / 2).unref();
-  return {
-    [Symbol.dispose]() {
-      clearInterval(timer);
-      line.clear();
-    },
-  };
-}
+    return wait && `measuring: ${describeWait(wait)}`;
+  }, logEveryMs / 2);
 
 export const roughly = (ms: number): string =>
   ms < 90_000 ? `${Math.max(5, 5 * Math.round(ms / 5000))} s` : `${Math.round(ms / 60_000)} min`;

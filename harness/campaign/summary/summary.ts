@@ -111,10 +111,12 @@ function keptPhrases({ kept = [], runs }: CampaignRecord): string[] {
   const inRuns = summarizeAccepted(runs);
   const onlyTested = named('accepted').filter((name) => !runs.some(({ accepted }) => accepted?.includes(name)));
   const fixed = named('fixed').length;
+  const checked = named('not recurred').length;
   return [
     ...named('accepted, but not found').map((name) => `${name} (accepted, but not found)`),
     ...[...inRuns, ...onlyTested].map((text) => `accepted ${text}`),
     ...(fixed === 0 ? [] : [`${counted(fixed, 'finding')} still fixed`]),
+    ...(checked === 0 ? [] : [`${counted(checked, 'finding')} did not recur in a quick check`]),
   ];
 }
 

@@ -6,8 +6,9 @@ import { nsPerSecond } from '../../support/time.ts';
 import { patternOf } from '../replay/same-violation.ts';
 import { resembles } from './accepted.ts';
 import type { KeptFinding } from './kept-file.ts';
+import { requiredFaults, type WithFaults } from './test-faults.ts';
 
-type Identity = Pick<KeptFinding, 'name' | 'kinds' | 'messages' | 'doubts' | 'needs'>;
+type Identity = Pick<KeptFinding, 'name' | 'kinds' | 'messages' | 'doubts'> & WithFaults;
 
 interface Remainder {
   readonly doubts: Doubt[];
@@ -29,11 +30,11 @@ export function doubtsAfterAccepting(
 ): Remainder {
   const matchOf = (one: Doubt): Identity | undefined =>
     accepted.find(
-      ({ kinds, messages = [], needs }) =>
+      ({ kinds, messages = [], ...finding }) =>
         isSuspect(one) &&
         kinds.includes(one.kind) &&
         messages.map(withoutNodeLists).includes(withoutNodeLists(patternOf(one.what))) &&
-        needs.every((fault) => faults.includes(fault)),
+        requiredFaults(finding).every((fault) => faults.includes(fault)),
     );
   const open = verdict.doubts.filter((one) => matchOf(one) === undefined);
   const suspects = [...new Set(verdict.doubts.flatMap((one) => matchOf(one) ?? []))];

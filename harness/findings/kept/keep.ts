@@ -1,9 +1,11 @@
 /** Turns a shrunk run into a kept finding. */
 import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
+import { hasVirtualTime } from '../../environments/catalogue.ts';
 import type { Cause } from '../../store/reproduction.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
-import type { Replayer } from '../replay/attempts.ts';
-import type { Rate } from '../replay/luck.ts';
+import type { CheckedRun, Replayer } from '../replay/attempts.ts';
+import { type Rate, rateOf } from '../replay/luck.ts';
+import { showsNeed } from '../replay/needs.ts';
 import { patternOf, type Sought, type Symptom } from '../replay/same-violation.ts';
 import { Sampler } from '../replay/sampler.ts';
 import { faultsIn, without } from './fault-subsets.ts';
@@ -38,44 +40,76 @@ export function identityOf(
 interface Replays {
   readonly replayer: Replayer;
   readonly signal: AbortSignal;
+  /** The number of replays at a time. */
+  readonly jobs?: number;
 }
 
-const replaysPerFault = 3;
+interface Shrunk {
+  readonly schedule: Schedule;
+  readonly rate: Rate;
+  readonly cause: Cause | undefined;
+}
+
+export interface Needs {
+  /** Replays without each of these were clean too often for luck. */
+  readonly needs: string[];
+  /** Too few replays show whether these are needed. */
+  readonly unsettled: string[];
+  /** A replay that failed without any fault. It stays in the store. */
+  readonly withoutFaults?: { readonly run: CheckedRun; readonly rate: Rate };
+}
+
+const replaysPerFault = { min: 3, max: 30 };
 
 /**
- * Removes each kind of fault that a shrunk run can do without, and returns the others. Two faults may replace each other,
+ * Removes each kind of fault that a shrunk run can do without, and judges the others. Two faults may replace each other,
  * so each removal builds on the earlier ones.
  */
-export async function needsOf(
-  schedule: Schedule,
-  sought: Sought,
-  cause: Cause | undefined,
-  { replayer, signal }: Replays,
-): Promise<string[]> {
-  async function stillFails(smaller: Schedule): Promise<boolean> {
-    const sampler = new Sampler(smaller, { replayer, sought });
-    await sampler.until(({ failed, replays }) => failed > 0 || replays >= replaysPerFault, signal);
-    return sampler.failed > 0;
-  }
-  const isKnownNeed = (fault: string): boolean =>
-    cause?.needs.some((one) => one.fault === fault && one.result === 'needed' && one.change !== 'on a follower') ??
-    false;
+export async function needsOf(shrunk: Shrunk, sought: Sought, { replayer, signal, jobs }: Replays): Promise<Needs> {
+  const all = faultsIn(shrunk.schedule);
+  const shown = (shrunk.cause?.needs ?? [])
+    .filter(({ result, change }) => result === 'needed' && change !== 'on a follower')
+    .map(({ fault }) => fault);
   // Kills go last, because a power loss is first reduced to one.
-  const faults = faultsIn(schedule).sort((a, b) => Number(a === 'kill') - Number(b === 'kill'));
-  let rest = schedule;
-  for (const fault of faults.filter((one) => !isKnownNeed(one))) {
+  const open = all.filter((one) => !shown.includes(one)).sort((a, b) => Number(a === 'kill') - Number(b === 'kill'));
+  let { schedule: rest, rate } = shrunk;
+  for (const fault of open) {
     const smaller = without(fault, rest);
-    if (await stillFails(smaller)) rest = smaller;
+    let run: CheckedRun | undefined;
+    function keeps(replayed: CheckedRun, hasFailed: boolean): boolean {
+      if (hasFailed && smaller.actions.length === 0) run ??= replayed;
+      return run === replayed;
+    }
+    const sampler = new Sampler(smaller, { replayer, sought, needsEvidence: true, keeps });
+    const limit = showsNeed({ failed: 0, replays: replaysPerFault.max }, rate)
+      ? replaysPerFault.max
+      : replaysPerFault.min;
+    const isSettled = (tally: Rate): boolean =>
+      tally.failed > 0 || (tally.replays >= replaysPerFault.min && showsNeed(tally, rate));
+    await sampler.until((tally) => isSettled(tally) || tally.started >= limit, signal, jobs);
+    if (run !== undefined) return { needs: [], unsettled: [], withoutFaults: { run, rate: rateOf(sampler) } };
+    if (showsNeed(sampler, rate)) shown.push(fault);
+    if (sampler.failed === 0) continue;
+    // The other faults are compared with the rate of what is left.
+    if (fault !== open.at(-1))
+      await sampler.until((tally) => tally.failed >= enoughFailures || tally.started >= minReplays, signal, jobs);
+    rest = smaller;
+    rate = rateOf(sampler);
   }
-  return [...new Set(rest.actions.map(basicFaultOf))].sort();
+  const left = [...new Set(rest.actions.map(basicFaultOf))].sort();
+  return { needs: left.filter((one) => shown.includes(one)), unsettled: left.filter((one) => !shown.includes(one)) };
 }
 
 const minReplays = 10;
+/** On real processes, where each run takes seconds, this many failures measure a frequent bug well enough. */
+export const enoughFailures = 5;
 const maxMeasuringReplays = 50;
-/** A test of this length is not worth a longer measurement. */
+/** A confirmation of this length is not worth a longer measurement. */
 const usualTestReplays = 30;
 
-/** The better a low rate is known, the fewer replays each test of the finding needs. */
-export const isMeasured = (rate: Rate, schedule: Schedule): boolean =>
-  rate.replays >= maxMeasuringReplays ||
-  (rate.replays >= minReplays && (replaysNeeded({ rate, schedule }) ?? Infinity) <= usualTestReplays);
+/** The better a low rate is known, the fewer replays the confirmation of a fix needs. */
+export function isMeasured(rate: Rate, schedule: Schedule): boolean {
+  const isFrequent = !hasVirtualTime(schedule.request.environment) && rate.failed >= enoughFailures;
+  const isShort = (replaysNeeded({ rate, schedule }) ?? Infinity) <= usualTestReplays;
+  return rate.replays >= maxMeasuringReplays || ((isFrequent || rate.replays >= minReplays) && isShort);
+}

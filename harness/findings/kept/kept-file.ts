@@ -36,7 +36,7 @@ const fields = z.strictObject({
   messages: z.array(z.string()).exactOptional(),
   /** The kinds of doubt that followed its crash or outage. See `doubtsCausedBy`. */
   doubts: z.array(doubtKindSchema).exactOptional(),
-  /** The kinds of fault without which it does not show. */
+  /** The kinds of fault that were shown to be needed. See `requiredFaults`. */
   needs: z.array(z.string()),
   /** Absent if no replay has shown the finding. */
   replay: z

@@ -1,24 +1,26 @@
 /** Measures the test of a finding for `keep`, within the time that shrinking has left. */
 
-import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
-import { faultNameIn } from '../../../nemesis/fault-length.ts';
-import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
+import { join } from 'node:path';
 import { hasVirtualTime } from '../../environments/catalogue.ts';
-import { listedFaults } from '../../run/recipe.ts';
-import { readRecipe, type StoredRecipe } from '../../store/recurrence.ts';
+import { files } from '../../store/names.ts';
+import { type Recurrence, readRecipe, type StoredRecipe } from '../../store/recurrence.ts';
 import { readReproduction } from '../../store/reproduction.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
+import { readSchedule } from '../../store/schedule-file.ts';
+import { defined } from '../../support/defined.ts';
 import { counted } from '../../support/format.ts';
 import { durationMs } from '../../support/units.ts';
-import type { Replayer } from '../replay/attempts.ts';
-import { baselineOf, type RunRecords } from '../replay/baseline.ts';
-import { describePerMinute, describeRecipeRate, describeSeconds, perMinute } from '../replay/describe-rate.ts';
+import type { CheckedRun, Replayer } from '../replay/attempts.ts';
+import { baselineOf, type RunRecords, readRunRecords } from '../replay/baseline.ts';
+import { describeFrequency, describeRecipeRate, describeSeconds, perMinute } from '../replay/describe-rate.ts';
+import type { Rate } from '../replay/luck.ts';
 import type { Sought, Symptom } from '../replay/same-violation.ts';
 import { Sampler } from '../replay/sampler.ts';
-import { isMeasured, needsOf } from './keep.ts';
+import { enoughFailures, isMeasured, type Needs, needsOf } from './keep.ts';
 import type { KeptContent } from './kept-file.ts';
 import { portable } from './project-paths.ts';
 import { describeNeed, maxRecipeTest, replaysNeeded, replaysOfRare, secondsNeeded } from './replay-count.ts';
+import { faultsOfTest } from './test-faults.ts';
 
 export interface FailedRun {
   readonly directory: string;
@@ -28,6 +30,10 @@ export interface FailedRun {
 
 export interface MeasuredTest {
   readonly content: Pick<KeptContent, 'version' | 'needs' | 'replay' | 'recipe'>;
+  /** The run that the test repeats. */
+  readonly example: FailedRun;
+  /** The faults of the test that may or may not be needed. */
+  readonly unsettled: readonly string[];
   readonly seen: readonly Symptom[];
   /** How often it fails, and how long its test takes. */
   readonly sentence: string;
@@ -41,6 +47,9 @@ interface MeasureOptions {
   readonly signal: AbortSignal;
   /** After an earlier shrink, the bug may have been fixed already, so no replay is added to its rate. */
   readonly isFresh: boolean;
+  /** The number of simulated replays at a time. On real processes, they would change each other's rate. */
+  readonly jobs: number;
+  readonly progress: { show(line: string): void };
 }
 
 /** Undefined if no replay has failed. */
@@ -49,22 +58,47 @@ export async function measureTest(shrunk: FailedRun, options: MeasureOptions): P
   return recipe === undefined ? measureReplay(shrunk, options) : measureRecipe(shrunk, recipe, options);
 }
 
+const failedRunOf = async ({ directory }: CheckedRun): Promise<FailedRun> => ({
+  directory,
+  records: defined(await readRunRecords(directory), 'a checked run has its records'),
+  schedule: readSchedule(join(directory, files.schedule)),
+});
+
 const leftOut = (requiredOptions: string[]): { requiredOptions?: string[] } =>
   requiredOptions.length > 0 ? { requiredOptions } : {};
 
-async function measureReplay(shrunk: FailedRun, options: MeasureOptions): Promise<MeasuredTest | undefined> {
-  const { replayer, sought, signal, isFresh } = options;
+/** `known` is the rate of the replays that found the run. */
+async function measureReplay(
+  shrunk: FailedRun,
+  options: MeasureOptions,
+  known?: Rate,
+): Promise<MeasuredTest | undefined> {
+  const { replayer, sought, signal, isFresh, progress } = options;
   const { schedule } = shrunk;
   const { at, environment, nemesis } = schedule.request;
+  const jobs = hasVirtualTime(environment) ? options.jobs : 1;
   const stored = await readReproduction(shrunk.directory);
   const exact = Number(hasVirtualTime(environment) || at !== undefined);
-  const sampler = new Sampler(schedule, { replayer, sought, before: stored ?? { failed: exact, replays: exact } });
-  if (isFresh)
-    await sampler.until(({ failed, replays }) => failed > 0 || isMeasured({ failed, replays }, schedule), signal);
+  const before = stored ?? known ?? { failed: exact, replays: exact };
+  const sampler = new Sampler(schedule, { replayer, sought, before });
+  function isEnough(rate: Rate): boolean {
+    progress.show(`measuring: ${rate.failed} of ${rate.replays} failed`);
+    return isMeasured(rate, schedule);
+  }
+  if (isFresh) await sampler.until(isEnough, signal, jobs);
   if (sampler.failed === 0) return undefined;
-  // A fault whose replays do not fit into the time stays needed.
-  const needs = at === undefined ? await needsOf(schedule, sought, stored?.cause, { replayer, signal }) : [nemesis];
-  if (isFresh) await sampler.until((rate) => isMeasured(rate, schedule), signal);
+
+  progress.show('finding out which faults it needs');
+  const { needs, unsettled, withoutFaults }: Needs =
+    at === undefined
+      ? await needsOf({ schedule, rate: sampler, cause: stored?.cause }, sought, { replayer, signal, jobs })
+      : { needs: [nemesis], unsettled: [] };
+  if (withoutFaults !== undefined) {
+    const { run, rate } = withoutFaults;
+    const simpler = await measureReplay(await failedRunOf(run), { ...options, isFresh: true }, rate);
+    if (simpler?.content.replay !== undefined && replaysNeeded(simpler.content.replay) !== undefined) return simpler;
+    await replayer.discard(run);
+  }
 
   const { failed, replays } = sampler;
   const rate = { failed, replays };
@@ -73,24 +107,28 @@ async function measureReplay(shrunk: FailedRun, options: MeasureOptions): Promis
   );
   const replay = { rate, ...leftOut(requiredOptions), checked: baselineOf(shrunk.records), schedule: subject };
   const needed = replaysNeeded(replay);
-  const isTimed = exact === 0 && sampler.seconds > 0 && (stored === undefined || stored.seconds !== undefined);
-  const frequency = `It failed in ${failed} of ${counted(replays, 'replay')}${isTimed ? `: ${describePerMinute(perMinute(sampler))}` : ''}.`;
+  const isTimed = exact === 0 && sampler.seconds > 0 && (before.replays === 0 || stored?.seconds !== undefined);
+  const frequency = `It failed in ${failed} of ${counted(replays, 'replay')}${isTimed ? describeFrequency(perMinute(sampler)) : ''}.`;
   const test =
     needed === undefined
       ? `That is too rare for a test to confirm a fix, which would take ${describeNeed(replay)}.`
-      : `A test replays it up to ${counted(needed, 'time')}.`;
+      : `Confirming a fix takes ${counted(needed, 'replay')}.`;
   return {
     content: { version: 3, needs, replay },
+    example: shrunk,
+    unsettled,
     seen: [...(stored?.cause?.seen ?? []), ...sampler.seen],
     sentence: `${frequency} ${test}`,
     isTooRare: needed === undefined && replaysOfRare(replay) === 0,
   };
 }
 
-const enoughFailures = 10;
+const maxRecipeFailures = 10;
+/** A confirmation of this length is not worth a longer measurement. */
+const usualConfirmationSeconds = 300;
 
 async function measureRecipe(shrunk: FailedRun, stored: StoredRecipe, options: MeasureOptions): Promise<MeasuredTest> {
-  const { replayer, sought, signal, isFresh } = options;
+  const { replayer, sought, signal, isFresh, progress } = options;
   const recipe = { request: stored.request, ...(stored.keepsSeed && { keepsSeed: stored.keepsSeed }) };
   // The user's flags may have changed the system file or its options.
   const { system, options: settings } = shrunk.schedule.request;
@@ -98,22 +136,27 @@ async function measureRecipe(shrunk: FailedRun, stored: StoredRecipe, options: M
     { ...recipe, request: { ...recipe.request, system, options: settings } },
     { replayer, sought, before: stored.rate },
   );
-  if (isFresh) await sampler.until(({ failed }) => failed >= enoughFailures, signal);
+  function isEnough(rate: Recurrence): boolean {
+    progress.show(`measuring: ${rate.failed} of ${rate.replays} failed`);
+    return rate.failed >= (secondsNeeded(rate) > usualConfirmationSeconds ? maxRecipeFailures : enoughFailures);
+  }
+  if (isFresh) await sampler.until(isEnough, signal);
   const rate = sampler.recurrence;
   const { subject, requiredOptions } = portable(sampler.subject);
-  const used = [...new Set(shrunk.schedule.actions.map(basicFaultOf))];
-  const listed = listedFaults(recipe).map(faultNameIn);
-  // A scenario, or `all`, acts through other faults than it names.
-  const needs = listed.every((fault) => used.includes(fault)) ? listed : [...used, ...listed.filter(isOwnFault)];
+  // Shrinking a recipe shows which faults are enough, but not that any is needed.
+  const test = {
+    needs: [],
+    recipe: { rate, ...leftOut(requiredOptions), checked: baselineOf(shrunk.records), ...subject },
+  };
   const seconds = secondsNeeded(rate);
   const isLong = 1000 * seconds > durationMs(maxRecipeTest, '--for');
-  const advice = isLong ? `, so it needs a higher limit than faultline test --for ${maxRecipeTest}, the default` : '';
+  const advice = isLong
+    ? `, so it needs a higher limit than faultline test --confirm --for ${maxRecipeTest}, the default`
+    : '';
   return {
-    content: {
-      version: 3,
-      needs: [...new Set(needs)].sort(),
-      recipe: { rate, ...leftOut(requiredOptions), checked: baselineOf(shrunk.records), ...subject },
-    },
+    content: { version: 3, ...test },
+    example: shrunk,
+    unsettled: faultsOfTest(test),
     seen: [...stored.seen, ...sampler.seen],
     sentence: `${describeRecipeRate(rate)} Confirming a fix takes about ${describeSeconds(seconds)}${advice}.`,
   };

@@ -18,6 +18,8 @@ export function describeKept({ name, state, why, reason }: KeptResult): string {
       return `${name}: ${why} (${reason})`;
     case 'accepted, but not found':
       return `${name}: accepted, but not found: ${why}. Delete its entry, so that it fails if it returns`;
+    case 'not recurred':
+      return `${name}: ${why}. To confirm a fix, run ${shellCommand(['npx', 'faultline', 'test', name, '--confirm'])}`;
     case 'recurred':
       return `${name} has recurred: ${why}`;
     case 'new':

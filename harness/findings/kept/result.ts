@@ -6,8 +6,17 @@ export const keptResultSchema = z.object({
   name: z.string(),
   system: z.string(),
   verdict: z.enum(['pass', 'violation', 'undecided', 'error']),
-  /** `recurred` and `new` are violations: the finding's own, or another one. */
-  state: z.enum(['fixed', 'recurred', 'new', 'accepted', 'accepted, but not found', 'undecided', 'error']),
+  /** `recurred` and `new` are violations: the finding's own, or another one. Only a confirmation ends in `fixed`. */
+  state: z.enum([
+    'fixed',
+    'not recurred',
+    'recurred',
+    'new',
+    'accepted',
+    'accepted, but not found',
+    'undecided',
+    'error',
+  ]),
   why: z.string(),
   /** Only for an accepted finding. */
   reason: z.string().exactOptional(),

@@ -1,6 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { outlivesRun } from '../../environments/catalogue.ts';
 import { sharesNothing } from '../../run/jobs/pacing.ts';
+import { LiveStatus } from '../../support/live-status.ts';
+import { oneLine } from '../../support/terminal.ts';
 import { LocalReplayer } from '../replay/local-replayer.ts';
 import { type KeptFinding, requestOfKept } from './kept-file.ts';
 import { KeptTester, type KeptTesterOptions } from './kept-tester.ts';
@@ -11,6 +13,8 @@ interface TestAllOptions extends Omit<KeptTesterOptions, 'replayer'> {
   readonly jobs?: number | undefined;
   /** Replaces the environment of each finding. */
   readonly environment?: string | undefined;
+  /** Shows the progress and the time left on standard error. */
+  readonly showsProgress?: boolean;
   readonly onResult?: (result: KeptResult) => void;
 }
 
@@ -30,10 +34,17 @@ export async function testAll(findings: readonly KeptFinding[], options: TestAll
   const tester = new KeptTester({ ...options, replayer });
   const waiting = findings.entries();
   const results: KeptResult[] = [];
+  function status(): string {
+    const finished =
+      findings.length > 1 ? [`${results.filter(Boolean).length} of ${findings.length} findings done`] : [];
+    return oneLine([...finished, ...tester.status].join('; '));
+  }
+  using line = options.showsProgress ? new LiveStatus(status) : undefined;
   async function work(): Promise<void> {
     for (const [at, finding] of waiting) {
       const result = await tester.test(finding);
       results[at] = result;
+      line?.clear();
       onResult?.(result);
     }
   }

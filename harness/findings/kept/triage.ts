@@ -5,11 +5,12 @@
 
 import { join } from 'node:path';
 import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
+import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
 import { healStep } from '../../../nemesis/walk/recipe-steps.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { plan } from '../../run/plan.ts';
-import { type Recipe, stepsOf, stepsUntil } from '../../run/recipe.ts';
+import { listedFaults, type Recipe, stepsOf, stepsUntil } from '../../run/recipe.ts';
 import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import type { Doubt } from '../../store/doubts.ts';
 import { readRunRecord } from '../../store/layout.ts';
@@ -28,6 +29,7 @@ import { isKeptSuspect, isKnownByMessage, resembles, unexplainedBy, unknownMessa
 import { doubtsAfterAccepting } from './accepted-doubts.ts';
 import { faultsIn, withOnly, without } from './fault-subsets.ts';
 import type { KeptFinding } from './kept-file.ts';
+import { faultsOfTest, requiredFaults } from './test-faults.ts';
 
 export interface NewFinding {
   /** The run itself, or a replay of it that shows the finding more clearly, and has no report yet. */
@@ -50,7 +52,7 @@ export interface Triage {
 export interface TriageOptions {
   readonly replayer: Replayer;
   readonly signal: AbortSignal;
-  /** The run is a replay of this finding, so only a violation without its faults shows another bug. */
+  /** The run is a replay of this finding, so only another kind or message shows another bug. */
   readonly own?: KeptFinding | undefined;
 }
 
@@ -94,10 +96,13 @@ function closestOf(
   faults: readonly string[],
 ): KeptFinding | undefined {
   const possible = accepted
-    .filter((finding) => !isKeptSuspect(finding) && finding.needs.every((fault) => faults.includes(fault)))
-    .sort((a, b) => b.needs.length - a.needs.length);
+    .filter((finding) => !isKeptSuspect(finding) && hasFaultsOf(finding, faults))
+    .sort((a, b) => requiredFaults(b).length - requiredFaults(a).length);
   return possible.find((finding) => failures.some((failure) => resembles(failure, finding))) ?? possible[0];
 }
+
+const hasFaultsOf = (finding: KeptFinding, faults: readonly string[]): boolean =>
+  requiredFaults(finding).every((fault) => faults.includes(fault));
 
 function scheduleIn(directory: string): Schedule | Mismatch {
   try {
@@ -157,40 +162,44 @@ class Attribution {
   async #mismatchWith(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
     const failures = failuresIn(this.#run.verdict.diagnosis);
     const hasOnlyItsKinds = failures.every(({ kind }) => finding.kinds.includes(kind));
-    if (finding.name === this.#options.own?.name && hasOnlyItsKinds) {
-      const mismatch = await (finding.recipe === undefined
-        ? this.#without(finding, schedule)
-        : this.#withoutFaults(finding, schedule));
-      return mismatch?.directory === undefined ? undefined : mismatch;
-    }
-    if (finding.recipe !== undefined) return this.#mismatchWithRecipe(finding, finding.recipe, schedule);
-    const lacking = finding.needs.filter((fault) => !faultsIn(schedule).includes(fault));
-    if (lacking.length > 0) return { why: `${finding.name} needs ${formatList(lacking)}, which this run lacks` };
-    const hasOtherFaults = schedule.actions.some((action) => !finding.needs.includes(basicFaultOf(action)));
+    if (finding.name === this.#options.own?.name && hasOnlyItsKinds) return undefined;
+    // Without faults, a recipe has no steps to compare, but the run must still fail without its own faults.
+    if (finding.recipe !== undefined && requiredFaults(finding).length > 0)
+      return this.#mismatchWithRecipe(finding, finding.recipe, schedule);
+    const lacking = requiredFaults(finding).filter((fault) => !faultsIn(schedule).includes(fault));
+    const relation = finding.needs.length > 0 ? 'needs' : 'is known only with';
+    if (lacking.length > 0) return { why: `${finding.name} ${relation} ${formatList(lacking)}, which this run lacks` };
+    const hasOtherFaults = schedule.actions.some((action) => !faultsOfTest(finding).includes(basicFaultOf(action)));
     return (hasOtherFaults ? await this.#withOnly(finding, schedule) : undefined) ?? this.#without(finding, schedule);
   }
 
   /** Replays rarely show such a finding. So the run must have taken the same steps, and must not fail without faults. */
   async #mismatchWithRecipe(finding: KeptFinding, recipe: Recipe, schedule: Schedule): Promise<Mismatch | undefined> {
-    const { name, needs } = finding;
+    const { name } = finding;
     const lastMs = Math.max(...(await this.#moments(schedule)));
     const wanted = stepsOf(recipe).map((step) => step.name);
     const taken = stepsUntil(lastMs, schedule, Math.max(minComparedSteps, wanted.length)).map((step) => step.name);
+    const actions = schedule.actions.filter(({ atMs }) => atMs <= lastMs);
     const faults = [
-      ...faultsIn({ actions: schedule.actions.filter(({ atMs }) => atMs <= lastMs) }),
+      ...faultsIn({ actions }),
+      // A scenario, or `all`, acts through other faults than it names.
+      ...actions.flatMap(({ fault }) => fault ?? []),
+      ...listedFaults(schedule)
+        .map(faultNameIn)
+        .filter((fault) => fault === 'all'),
       ...(await ownFaultsOfRun(this.#run.directory)),
     ];
     const lacking =
       wanted.length > 0
         ? wanted.filter((step) => step !== healStep && !taken.includes(step))
-        : needs.filter((fault) => !faults.includes(fault));
+        : requiredFaults(finding).filter((fault) => !faults.includes(fault));
     if (lacking.length > 0)
       return { why: `the recipe of ${name} has ${formatList(lacking)}, which did not precede this violation` };
     return this.#withoutFaults(finding, schedule);
   }
 
-  async #withoutFaults({ needs }: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
-    if (needs.length === 0) return undefined;
+  async #withoutFaults(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
+    if (requiredFaults(finding).length === 0) return undefined;
     const replayed = await this.#replay(withOnly([], new RunParts(schedule).whole), 'without faults');
     if ('why' in replayed) return replayed;
     const isClean = replayed.shown.verdict === 'violation' || isEvidenceOfAbsence(replayed.shown);
@@ -199,12 +208,13 @@ class Attribution {
 
   /** The finding's faults must be enough. */
   async #withOnly(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
-    const { name, needs } = finding;
-    const description = needs.length === 0 ? 'without faults' : `with only ${formatList(needs)}`;
+    const { name } = finding;
+    const faults = faultsOfTest(finding);
+    const description = faults.length === 0 ? 'without faults' : `with only ${formatList(faults)}`;
     const windows = await this.#windows(schedule);
     for (const [at, index] of triedWindows.entries()) {
       const window = windows[index] ?? schedule;
-      const replayed = await this.#replay(variantOf(withOnly(needs, window), at), description);
+      const replayed = await this.#replay(variantOf(withOnly(faults, window), at), description);
       if ('why' in replayed) return replayed;
       if (failuresIn(replayed.shown.diagnosis).some((failure) => resembles(failure, finding))) return undefined;
     }
@@ -212,9 +222,9 @@ class Attribution {
   }
 
   /** The run must not fail without one of the finding's faults. */
-  async #without({ needs }: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
+  async #without(finding: KeptFinding, schedule: Schedule): Promise<Mismatch | undefined> {
     const { whole } = new RunParts(schedule);
-    for (const fault of needs) {
+    for (const fault of requiredFaults(finding)) {
       for (let at = 0; at < replaysWithoutFault; at++) {
         const replayed = await this.#replay(variantOf(without(fault, whole), at), `without ${fault}`);
         if ('why' in replayed) return replayed;
@@ -246,9 +256,7 @@ class Attribution {
     if (attempt.outcome === 'error') return { why: `a replay could not be run: ${attempt.why}` };
     const { directory, verdict } = attempt.run;
     const faults = faultsIn(schedule);
-    const possible = this.#accepted.filter(
-      (finding) => isKnownByMessage(finding) || finding.needs.every((fault) => faults.includes(fault)),
-    );
+    const possible = this.#accepted.filter((finding) => isKnownByMessage(finding) || hasFaultsOf(finding, faults));
     const failures = unexplainedBy(possible, verdict.diagnosis);
     if (failures.length === 0) {
       await replayer.discard(attempt.run);

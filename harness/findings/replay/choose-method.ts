@@ -1,15 +1,17 @@
 /**
- * Finds out what repeats a violation best: a replay, a recipe, or the original run. It runs one at a time, and always the
- * one with the most failures per second, counting a guess that fades with its time.
+ * Finds out what repeats a violation best: a replay, a recipe, or the original run. The simple methods come first.
+ * Then it runs one at a time, and always the one with the most failures per second, counting a guess that fades with its time.
  */
 
 import { walkIn } from '../../../nemesis/fault-list.ts';
 import { companionsIn, withCompanions } from '../../run/companions/plans.ts';
 import { isValidRequest, type RunRequest } from '../../run/plan.ts';
 import { isSchedule, type Repeatable, recipesOf } from '../../run/recipe.ts';
+import type { OtherFailure } from '../../store/diagnosis.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
 import { durationMs } from '../../support/units.ts';
 import type { CheckedRun, Replayer } from './attempts.ts';
+import { causesAmong } from './moments.ts';
 import type { Best } from './reduce.ts';
 import { failuresOf, type Sought } from './same-violation.ts';
 import { Sampler } from './sampler.ts';
@@ -22,6 +24,8 @@ export interface Method {
   readonly subject: Repeatable;
   /** The share of its runs that are expected to fail. */
   readonly guess: number;
+  /** It has only these faults of the run. It is dropped unless one of its first tries shows the very same kind. */
+  readonly simple?: { readonly faults: readonly string[]; readonly tries: number };
 }
 
 /** A method with companions is tried after about three misses without them. */
@@ -42,7 +46,11 @@ export const aloneFirst = (methods: readonly Method[]): Method[] =>
 export function methodsOf(schedule: Schedule, original: RunRequest, momentsMs: readonly number[]): Method[] {
   const parts = shrinkableSchedule(schedule);
   const windows = parts.windows(new Set(), momentsMs);
+  const causesMs = causesAmong(momentsMs, schedule);
+  // The windows of a final read reach to the end of the load.
+  const beforeFinalRead = causesMs.length < momentsMs.length ? parts.windows(new Set(), causesMs).slice(1, 2) : [];
   const replays = [
+    ...beforeFinalRead.map((window) => ({ removed: window.parts, guess: 0.4 })),
     { removed: windows[1]?.parts, guess: 0.5 },
     { removed: windows[2]?.parts, guess: 0.3 },
     { removed: [], guess: 0.3 },
@@ -83,6 +91,8 @@ interface ChoiceOptions {
   readonly signal: AbortSignal;
   /** True once the time is needed for a method that has failed at all. */
   readonly isLate: () => boolean;
+  /** Ends the first tries of the simple methods. By default, they all finish. */
+  readonly simpleSignal?: AbortSignal;
   readonly onRun: (tried: readonly Tried[]) => void;
 }
 
@@ -100,27 +110,47 @@ const promiseOf = ({ subject, guess, sampler }: Tried): number =>
 const meritOf = ({ subject, sampler }: Tried): number =>
   ((isSchedule(subject) ? replayAdvantage : 1) * sampler.failed ** 2) / ((sampler.failed + 1) * sampler.seconds);
 
-/** A replay that fails in every other run needs no comparison. */
-function isConvincing({ subject, sampler: { failed, replays } }: Tried, all: readonly Tried[]): boolean {
+/** A replay that fails in every other run needs no comparison. Among several simple ones, one may fail once by luck. */
+function isConvincing({ subject, simple, sampler: { failed, replays } }: Tried, all: readonly Tried[]): boolean {
+  if (simple !== undefined) return failed >= convincingFailures && (!isSchedule(subject) || 2 * failed >= replays);
   if (isSchedule(subject) && failed > 0 && 2 * failed >= replays) return true;
-  return failed >= convincingFailures && all.some((one) => one.name === 'recipe' && one.sampler.replays > 0);
+  return (
+    failed >= convincingFailures && all.some((one) => one.name === 'recipe' && !one.simple && one.sampler.replays > 0)
+  );
 }
+
+/** Tries the methods side by side, and starts no further one after a failure. */
+async function tryEach(methods: readonly Tried[], options: ChoiceOptions, onRun: () => void): Promise<void> {
+  const { replayer, simpleSignal = options.signal } = options;
+  const signal = AbortSignal.any([options.signal, simpleSignal]);
+  const running: Promise<void>[] = [];
+  for (const { sampler } of methods.flatMap((one) => Array.from({ length: one.simple?.tries ?? 0 }, () => one))) {
+    if (!(await replayer.untilRoom(signal)) || methods.some(hasFailed)) break;
+    running.push(sampler.next(signal).then(onRun));
+  }
+  await Promise.all(running);
+}
+
+const hasFailed = ({ sampler }: Tried): boolean => sampler.failed > 0;
 
 export async function chooseMethod(methods: readonly Method[], options: ChoiceOptions): Promise<Choice> {
   const { replayer, sought, signal, isLate, onRun } = options;
   const others = new Map<string, CheckedRun>();
   const examples: CheckedRun[] = [];
   const tried = methods.map((method): Tried => {
-    function keeps(run: CheckedRun, hasFailed: boolean, wallMs: number): boolean {
+    function keeps(run: CheckedRun, isFailure: boolean, wallMs: number): boolean {
       const kind = kindOf(run);
       const isNewKind = kind !== undefined && kind !== sought.kind && !others.has(kind);
       if (isNewKind) others.set(kind, run);
-      const isExample = hasFailed && (one.example === undefined || isBetter(run, one.example.run));
+      const isExample = isFailure && (one.example === undefined || isBetter(run, one.example.run));
       if (isExample) one.example = { subject: method.subject, run, wallMs };
       if (isExample) examples.push(run);
       return isNewKind || isExample;
     }
-    const one: Tried = { ...method, sampler: new Sampler(method.subject, { replayer, sought, keeps }) };
+    // With fewer faults, another kind of violation is more likely another bug than another symptom.
+    const ignores = (other: OtherFailure): boolean => other.kind !== sought.kind || sought.ignores?.(other) === true;
+    const own = method.simple === undefined ? sought : { ...sought, ignores };
+    const one: Tried = { ...method, sampler: new Sampler(method.subject, { replayer, sought: own, keeps }) };
     return one;
   });
   const kindOf = ({ verdict }: CheckedRun): string | undefined =>
@@ -132,8 +162,16 @@ export async function chooseMethod(methods: readonly Method[], options: ChoiceOp
       .flatMap(({ example, ...one }) => (example === undefined ? [] : { ...one, example }))
       .sort((a, b) => meritOf(b) - meritOf(a))[0];
 
+  for (const count of [0, 1]) {
+    const simple = tried.filter((one) => one.simple?.faults.length === count);
+    if (!tried.some(hasFailed)) await tryEach(simple, options, () => onRun(tried));
+  }
+
   const errors = new Map<Tried, string[]>();
-  const usable = (): Tried[] => tried.filter((one) => (errors.get(one)?.length ?? 0) < maxErrorsInARow);
+  const usable = (): Tried[] =>
+    tried.filter(
+      (one) => (one.simple === undefined || hasFailed(one)) && (errors.get(one)?.length ?? 0) < maxErrorsInARow,
+    );
   while (!signal.aborted) {
     const leader = leading();
     if (leader !== undefined && (isLate() || isConvincing(leader, tried))) break;

@@ -11,13 +11,14 @@ export function perMinute({ failed, seconds }: Timed): Readonly<Record<'rate' | 
   return { rate: scaled(failed), low: scaled(low), high: scaled(high) };
 }
 
-export const describePerMinute = ({ rate, low, high }: ReturnType<typeof perMinute>): string =>
-  `${rate} a minute (90% interval: ${low} to ${high})`;
+/** The mean time between failures, since a fraction of a failure per minute sounds rare even if every run fails. */
+export const describeFrequency = ({ rate }: ReturnType<typeof perMinute>): string =>
+  rate === 0 ? '' : `, about once in ${describeSeconds(60 / rate)}`;
 
 export function describeSeconds(seconds: number): string {
   if (seconds < 90) return `${Math.ceil(seconds)} s`;
   return seconds < 5400 ? counted(Math.round(seconds / 60), 'minute') : counted(Math.round(seconds / 3600), 'hour');
 }
 
-export const describeRecipeRate = (rate: Recurrence): string =>
-  `Its recipe failed in ${rate.failed} of ${counted(rate.replays, 'run')}: ${describePerMinute(perMinute(rate))}.`;
+export const describeRecipeRate = ({ failed, replays, seconds }: Recurrence): string =>
+  `It failed in ${failed} of ${counted(replays, 'fresh run')}, which took ${describeSeconds(seconds)} in all.`;

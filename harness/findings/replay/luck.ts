@@ -7,6 +7,8 @@ const maxLuck = 0.01;
 
 export type Rate = Pick<Reproduction, 'failed' | 'replays'>;
 
+export const rateOf = ({ failed, replays }: Rate): Rate => ({ failed, replays });
+
 /**
  * The probability that all failures fall on the earlier replays if nothing has changed: Fisher's exact test. Unlike a
  * power of the rate, it allows for the few replays that measured the rate.
@@ -73,3 +75,6 @@ export const intervalOf = (failed: number): readonly [low: number, high: number]
  * would then have shown with a probability of 95%.
  */
 export const exposureNeeded = (failed: number): number => -Math.log(tail) / intervalOf(failed)[0];
+
+/** The probability that the bug shows within this share of those hits, also at the lower end of its rate. */
+export const chanceAfterExposure = (share: number): number => 1 - tail ** share;

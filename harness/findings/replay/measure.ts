@@ -4,7 +4,7 @@ import type { Cause } from '../../store/reproduction.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
 import { counted } from '../../support/format.ts';
 import type { Replayer } from './attempts.ts';
-import type { Rate } from './luck.ts';
+import { type Rate, rateOf } from './luck.ts';
 import { absentFaults, excludableFaults, needOf, probesOf, replaysPerProbe } from './needs.ts';
 import type { Sought } from './same-violation.ts';
 import { Sampler } from './sampler.ts';
@@ -20,6 +20,8 @@ export interface MeasureOptions {
   readonly replayer: Replayer;
   /** The number of replays that measure the rate. */
   readonly times: number;
+  /** The measurement ends early with this many failures. */
+  readonly enoughFailures?: number | undefined;
   readonly signal: AbortSignal;
   readonly progress: { show(line: string): void; log(line: string): void };
 }
@@ -27,10 +29,10 @@ export interface MeasureOptions {
 /** Undefined if no replay finished. */
 export async function measure(
   { original, schedule, sought, estimatedRate }: Subject,
-  { replayer, times, signal, progress }: MeasureOptions,
+  { replayer, times, enoughFailures = times, signal, progress }: MeasureOptions,
 ): Promise<{ readonly rate: Rate; readonly seconds: number; readonly cause: Cause } | undefined> {
   if (signal.aborted) return undefined;
-  progress.log(`measuring how often it fails, with ${counted(times, 'fresh replay')}, and which faults it needs`);
+  progress.log(`measuring how often it fails, with up to ${counted(times, 'fresh replay')}, and which faults it needs`);
   const own = new Sampler(schedule, { replayer, sought });
   const probes = probesOf(schedule).map((probe) => ({
     probe,
@@ -42,7 +44,7 @@ export async function measure(
 
   function isMeasured({ failed, replays }: Rate): boolean {
     progress.show(`measuring: ${failed} of ${replays} failed`);
-    return replays >= times;
+    return replays >= times || failed >= enoughFailures;
   }
 
   /** Takes turns among the probes that have not failed, while the machine has room. */
@@ -81,5 +83,3 @@ export async function measure(
     cause: { needs, absent, excludable, kind: sought.kind, otherKinds, seen },
   };
 }
-
-const rateOf = ({ failed, replays }: Rate): Rate => ({ failed, replays });

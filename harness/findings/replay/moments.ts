@@ -23,6 +23,12 @@ export function momentsOf({ story = [], proof }: OtherFailure, schedule: Schedul
   return schedule.actions.slice(-1).map(({ atMs }) => atMs);
 }
 
+/** Leaves out the final reads, which only reveal what earlier operations have caused. */
+export function causesAmong(momentsMs: readonly number[], schedule: Schedule): readonly number[] {
+  const earlier = momentsMs.filter((ms) => ms < limitMs(schedule));
+  return earlier.length > 0 ? earlier : momentsMs;
+}
+
 /** The moments of a replay, in the times of the schedule that it was given. */
 export async function momentsOfReplay(
   { directory, verdict }: CheckedRun,

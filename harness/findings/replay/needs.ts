@@ -48,9 +48,13 @@ const targetsOnly = (action: Action, node: string): boolean =>
 export const replaysPerProbe = (rate: number): number =>
   Math.max(3, Math.ceil(Math.log(maxLuck / 2) / Math.log(1 - rate)));
 
+/** Whether the replays without a fault show that it is needed, given the rate with it. */
+export const showsNeed = (without: Rate, rate: Rate): boolean =>
+  without.failed === 0 && luckOf(rate, without.replays) < maxLuck;
+
 /** `rate` is that of the shrunk run. */
 export function needOf({ fault, change }: Probe, tally: Rate, rate: Rate | undefined): Need {
-  const isNeeded = tally.failed === 0 && rate !== undefined && luckOf(rate, tally.replays) < maxLuck;
+  const isNeeded = rate !== undefined && showsNeed(tally, rate);
   const result = tally.failed > 0 ? 'not needed' : isNeeded ? 'needed' : 'unknown';
   return { fault, change, ...tally, result };
 }

@@ -1,4 +1,5 @@
 /** The ways to make a failing run smaller on real processes: windows of time, kinds of fault, steps, nodes and load. */
+import type { Span } from '../../../nemesis/actions/action.ts';
 import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
 import { simultaneousMs } from '../../diagnosis/fault-intervals.ts';
 import { hasNumberedNodes } from './cluster-size.ts';
@@ -55,6 +56,17 @@ export function windowsOf(rest: Rest, failoverMs = 0): Removal[] {
       return { parts: outside([[startMs, untilMs + scale * afterMs]], rest), chance: weight * chance };
     }),
   );
+}
+
+/** The time before and after each cause. */
+const causeMarginMs = 2000;
+
+/** Everything but the seconds around each moment and each of these faults, however far apart they are. */
+export function aroundCauses(rest: Rest, faults: readonly Span[], failoverMs = 0): Part[] {
+  const marginMs = causeMarginMs * Math.max(1, failoverMs / usualFailoverMs);
+  const spans = [...rest.momentsMs.map((ms) => ({ atMs: ms, untilMs: ms })), ...faults];
+  const ranges = spans.map(({ atMs, untilMs }): Range => [startOfStepAt(atMs - marginMs, rest), untilMs + marginMs]);
+  return outside(ranges, rest);
 }
 
 /** The later actions of a step rely on its earlier ones. */

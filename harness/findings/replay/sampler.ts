@@ -82,12 +82,12 @@ export class Sampler<Subject extends Repeatable = Repeatable> implements Recurre
     return attempt;
   }
 
-  /** One run at a time. Resolves to the error, if one ended the measurement. */
-  async until(isEnough: (sampler: this) => boolean, signal: AbortSignal): Promise<string | undefined> {
+  /** `jobs` runs at a time. Resolves to the error, if one ended the measurement. */
+  async until(isEnough: (sampler: this) => boolean, signal: AbortSignal, jobs = 1): Promise<string | undefined> {
     while (!isEnough(this) && !signal.aborted) {
-      const attempt = await this.next(signal);
-      if (attempt.outcome === 'error') return attempt.why;
-      if (attempt.outcome === 'interrupted') break;
+      const attempts = await Promise.all(Array.from({ length: jobs }, () => this.next(signal)));
+      const stopped = attempts.find(({ outcome }) => outcome !== 'checked');
+      if (stopped !== undefined) return stopped.outcome === 'error' ? stopped.why : undefined;
     }
     return undefined;
   }

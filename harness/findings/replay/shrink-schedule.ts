@@ -15,7 +15,7 @@ import { perMinute } from './describe-rate.ts';
 import { measure } from './measure.ts';
 import { momentsOfReplay } from './moments.ts';
 import { type Best, searchSmaller } from './reduce.ts';
-import { bestOf, maxMeasuringShare, type Result, secondsLeft, until, type Work } from './shrink-work.ts';
+import { bestOf, maxMeasuringShare, type Result, until, type Work } from './shrink-work.ts';
 import { shrinkableSchedule } from './shrinkable.ts';
 import { formatSize, sizeOf } from './shrunk-run.ts';
 
@@ -24,8 +24,14 @@ const slack = 1.1;
 /** After one replay that fails, confirming a fix takes a hundred; after three, seven. */
 const minMeasuredReplays = 3;
 
-export async function shrinkSchedule(work: Work, chosen: Choice['chosen']): Promise<Result> {
-  const { run, sought, momentsMs, endMs, replayer, limitMs, times, signal, progress } = work;
+/** The schedule that the search begins with, and when it showed the violation. */
+export interface Start {
+  readonly schedule: Schedule;
+  readonly momentsMs: readonly number[];
+}
+
+export async function shrinkSchedule(work: Work, chosen: Choice['chosen'], start: Start): Promise<Result> {
+  const { run, sought, endMs, replayer, limitMs, times, signal, progress } = work;
   const searchOver = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   function reserveFor(best: Best | undefined): void {
@@ -40,14 +46,14 @@ export async function shrinkSchedule(work: Work, chosen: Choice['chosen']): Prom
   reserveFor(ifSmaller(chosen?.example));
   let size = 'no smaller run yet';
   const search = await searchSmaller({
-    parts: shrinkableSchedule(run.schedule),
+    parts: shrinkableSchedule(start.schedule),
     alone: chosen?.sampler,
     sought,
-    momentsMs,
+    momentsMs: start.momentsMs,
     momentsOf: momentsOfReplay,
     replayer,
     signal: AbortSignal.any([signal, searchOver.signal]),
-    onReplay: (count) => progress.show(`shrinking: ${size}, ${counted(count, 'run')}, ${secondsLeft(work)}`),
+    onReplay: (count) => progress.show(`shrinking: ${size}, ${counted(count, 'run')}`),
     onBest(best, count) {
       size = formatSize(sizeOf(best.subject));
       progress.log(`shrinking: ${size} after ${counted(count, 'run')}`);

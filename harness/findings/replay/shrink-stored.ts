@@ -32,22 +32,22 @@ import {
   methodsOf,
   type Tried,
 } from './choose-method.ts';
-import { momentsOf } from './moments.ts';
+import { momentsOf, momentsOfReplay } from './moments.ts';
 import type { SearchResult } from './reduce.ts';
 import { recurrenceIn } from './same-violation.ts';
 import { shrinkRecipe } from './shrink-recipe.ts';
-import { shrinkSchedule } from './shrink-schedule.ts';
+import { type Start, shrinkSchedule } from './shrink-schedule.ts';
 import {
   type FailedRun,
   type Measurement,
   type Result,
   type ShrinkStoredOptions,
-  secondsLeft,
   until,
   type Work,
 } from './shrink-work.ts';
 import type { ShrinkStop, ShrunkRun } from './shrunk-run.ts';
 import { sizeOf } from './shrunk-run.ts';
+import { simpleMethodsOf } from './simple-methods.ts';
 
 export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' | 'error'>, Measurement {
   /** See `SearchResult.best`. */
@@ -65,6 +65,8 @@ export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' |
 
 /** After this share of the time, any method that has failed is good enough. */
 const choosingShare = 0.35;
+/** For the simple methods. */
+const simpleShare = 0.2;
 /** To stop the last cluster and write the report. */
 const maxClosingMs = 5000;
 const maxStoryFaults = 12;
@@ -83,23 +85,23 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
     endMs: monotonicMs() + limitMs - Math.min(maxClosingMs, limitMs / 20),
   };
   const { schedule } = work.run;
+  const original = { ...schedule.request, ...run.requested };
   // Each replay of a suspect waits for the system in vain, which leaves no time to compare it with a recipe.
   const candidates = aloneFirst(
     isSuspectKind(run.failure.kind)
       ? [{ name: 'replay', subject: schedule, guess: 1 }]
-      : methodsOf(schedule, { ...schedule.request, ...run.requested }, work.momentsMs),
+      : methodsOf(schedule, original, work.momentsMs),
   );
+  const simple = isSuspectKind(run.failure.kind) ? [] : simpleMethodsOf(schedule, original, work.momentsMs);
   const choice =
-    isSuspectKind(run.failure.kind) && candidates.length === 1 ? undefined : await choose(work, candidates);
+    isSuspectKind(run.failure.kind) && candidates.length === 1
+      ? undefined
+      : await choose(work, [...simple, ...candidates]);
   const chosen = choice?.chosen;
   let result: Result | undefined;
   if (chosen !== undefined && !isSchedule(chosen.subject)) result = await shrinkRecipe(work, chosen);
-  else if (chosen !== undefined || choice === undefined) {
-    const isAlone =
-      companionsIn(chosen?.subject.request ?? schedule.request).length < companionsIn(schedule.request).length;
-    const start = isAlone ? withCompanions(schedule) : schedule;
-    result = await shrinkSchedule({ ...work, run: { ...work.run, schedule: start } }, chosen);
-  }
+  else if (chosen !== undefined || choice === undefined)
+    result = await shrinkSchedule(work, chosen, await startOf(work, chosen));
 
   const { search, run: example, ...measured } = result ?? {};
   const error = search?.error ?? choice?.error;
@@ -121,16 +123,27 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
   return example === undefined ? outcome : withExample({ ...outcome, ...measured }, example, work);
 }
 
+/** Shrinking goes on without the faults and the companions that the chosen replay could do without. */
+async function startOf({ run: { schedule }, momentsMs, sought }: Work, chosen: Choice['chosen']): Promise<Start> {
+  if (chosen?.simple !== undefined && isSchedule(chosen.subject))
+    return { schedule: chosen.subject, momentsMs: await momentsOfReplay(chosen.example.run, chosen.subject, sought) };
+  const isAlone =
+    companionsIn(chosen?.subject.request ?? schedule.request).length < companionsIn(schedule.request).length;
+  return { schedule: isAlone ? withCompanions(schedule) : schedule, momentsMs };
+}
+
 function choose(work: Work, methods: readonly Method[]): Promise<Choice> {
   const { replayer, sought, endMs, limitMs, signal, progress } = work;
+  progress.show('looking for the simplest way to repeat it');
   return chooseMethod(methods, {
     replayer,
     sought,
     signal: until(endMs, signal),
+    simpleSignal: until(monotonicMs() + simpleShare * limitMs, signal),
     isLate: () => monotonicMs() > endMs - (1 - choosingShare) * limitMs,
     onRun(tried) {
       const counts = methodsIn(tried).map(({ method, failed, replays }) => `${method} ${failed} of ${replays}`);
-      progress.show(`failures so far: ${counts.join(', ')}; ${secondsLeft(work)}`);
+      progress.show(`failures so far: ${counts.join(', ')}`);
     },
   });
 }

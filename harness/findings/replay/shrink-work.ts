@@ -27,6 +27,8 @@ export interface ShrinkStoredOptions {
   readonly limitMs: number;
   /** The number of replays that measure the rate. */
   readonly times: number;
+  /** The measurement ends early with this many failures. */
+  readonly enoughFailures?: number | undefined;
   readonly signal: AbortSignal;
   readonly progress: { show(line: string): void; log(line: string): void };
 }
@@ -58,8 +60,6 @@ export interface Result extends Measurement {
 
 export const until = (endMs: number, signal: AbortSignal): AbortSignal =>
   AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
-
-export const secondsLeft = ({ endMs }: Work): string => `${Math.round((endMs - monotonicMs()) / 1000)} s left`;
 
 /** The search's result replaces the run that chose the method. */
 export async function bestOf(
