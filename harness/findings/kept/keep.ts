@@ -6,7 +6,7 @@ import type { Schedule } from '../../store/schedule/schedule.ts';
 import type { CheckedRun, Replayer } from '../replay/attempts.ts';
 import { type Rate, rateOf } from '../replay/luck.ts';
 import { showsNeed } from '../replay/needs.ts';
-import { patternOf, type Sought, type Symptom } from '../replay/same-violation.ts';
+import { patternOf, recurrenceIn, type Sought, type Symptom } from '../replay/same-violation.ts';
 import { Sampler } from '../replay/sampler.ts';
 import { faultsIn, without } from './fault-subsets.ts';
 import type { KeptContent } from './kept-file.ts';
@@ -76,8 +76,9 @@ export async function needsOf(shrunk: Shrunk, sought: Sought, { replayer, signal
   for (const fault of open) {
     const smaller = without(fault, rest);
     let run: CheckedRun | undefined;
-    function keeps(replayed: CheckedRun, hasFailed: boolean): boolean {
-      if (hasFailed && smaller.actions.length === 0) run ??= replayed;
+    function keeps(replayed: CheckedRun): boolean {
+      const isSameKind = recurrenceIn(replayed.verdict, sought)?.kind === sought.kind;
+      if (isSameKind && smaller.actions.length === 0) run ??= replayed;
       return run === replayed;
     }
     const sampler = new Sampler(smaller, { replayer, sought, needsEvidence: true, keeps });
@@ -89,7 +90,8 @@ export async function needsOf(shrunk: Shrunk, sought: Sought, { replayer, signal
     await sampler.until((tally) => isSettled(tally) || tally.started >= limit, signal, jobs);
     if (run !== undefined) return { needs: [], unsettled: [], withoutFaults: { run, rate: rateOf(sampler) } };
     if (showsNeed(sampler, rate)) shown.push(fault);
-    if (sampler.failed === 0) continue;
+    // Another kind of violation without any fault may be another bug, so it settles nothing.
+    if (sampler.failed === 0 || smaller.actions.length === 0) continue;
     // The other faults are compared with the rate of what is left.
     if (fault !== open.at(-1))
       await sampler.until((tally) => tally.failed >= enoughFailures || tally.started >= minReplays, signal, jobs);

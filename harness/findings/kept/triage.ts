@@ -163,7 +163,7 @@ class Attribution {
     const failures = failuresIn(this.#run.verdict.diagnosis);
     const hasOnlyItsKinds = failures.every(({ kind }) => finding.kinds.includes(kind));
     if (finding.name === this.#options.own?.name && hasOnlyItsKinds) return undefined;
-    // Without faults, a recipe has no steps to compare, but the run must still fail without its own faults.
+    // A recipe without faults has nothing to compare, so replays must show that the run needs no fault either.
     if (finding.recipe !== undefined && requiredFaults(finding).length > 0)
       return this.#mismatchWithRecipe(finding, finding.recipe, schedule);
     const lacking = requiredFaults(finding).filter((fault) => !faultsIn(schedule).includes(fault));

@@ -1,6 +1,7 @@
 /**
  * Finds out what repeats a violation best: a replay, a recipe, or the original run. The simple methods come first.
- * Then it runs one at a time, and always the one with the most failures per second, counting a guess that fades with its time.
+ * Then it runs one at a time, and always the one with the most failures per second, counting a guess that fades
+ * with its time.
  */
 
 import { walkIn } from '../../../nemesis/fault-list.ts';
@@ -101,6 +102,8 @@ const maxErrorsInARow = 3;
 /** Shrinking shortens a replay, and so multiplies its failures per second. */
 const replayAdvantage = 2;
 const convincingFailures = 2;
+/** A simple method that has failed once gets this many runs to convince, before any other competes with it. */
+const maxSimpleRuns = 5;
 
 const secondsOf = ({ request }: Repeatable): number => startSeconds + durationMs(request.timeLimit, 'timeLimit') / 1000;
 
@@ -175,7 +178,8 @@ export async function chooseMethod(methods: readonly Method[], options: ChoiceOp
   while (!signal.aborted) {
     const leader = leading();
     if (leader !== undefined && (isLate() || isConvincing(leader, tried))) break;
-    const [next] = usable().sort((a, b) => promiseOf(b) - promiseOf(a));
+    const unconfirmed = usable().filter(({ simple, sampler }) => simple && sampler.started < maxSimpleRuns);
+    const [next] = (unconfirmed.length > 0 ? unconfirmed : usable()).sort((a, b) => promiseOf(b) - promiseOf(a));
     if (next === undefined) break;
     const attempt = await next.sampler.next(signal);
     errors.set(next, attempt.outcome === 'error' ? [...(errors.get(next) ?? []), attempt.why] : []);

@@ -73,7 +73,7 @@ describe('replicas that stay apart after a restart', () => {
     const { faultline } = ofKeep;
     expect((await faultline(`${shortRun} --nemesis kill`)).code).toBe(2);
     const kept = await faultline('keep latest --name apart --shrink-time 140s');
-    expect(kept.stdout, kept.stderr).toMatch(/It shows as no-convergence, and needs kill/);
+    expect(kept.stdout, kept.stderr).toMatch(/It shows as no-convergence(, and needs|\.\sIts test injects) kill/);
     expect(await faultline('test')).toMatchObject({ code: 2, stdout: expect.stringMatching(/still\s+differed/) });
   });
 

@@ -119,7 +119,7 @@ test('any pass fits 15 lines of 80 columns, and --details leaves nothing out', (
       reached: faults.map((names) => ({ ...reached, faults: Object.fromEntries(names.map((one) => [one, 12_345])) })),
     })
     .map((changes) => run(changes));
-  const state = fc.constantFrom('fixed', 'accepted', 'accepted, but not found');
+  const state = fc.constantFrom('fixed', 'not recurred', 'accepted', 'accepted, but not found');
   const kept = fc.array(
     fc
       .record({ name, state })

@@ -20,8 +20,16 @@ test('a simulated finding is kept, accepted in a search, and reported once it is
   expect(globSync('known/*/*/history.jsonl', { cwd: project })).not.toEqual([]);
 
   writeFileSync(path, readFileSync(path, 'utf8').replace(/bugs: .*/, 'bugs: []'));
+  const quick = JSON.parse((await faultline('test --json')).stdout);
+  expect(quick).toMatchObject({ state: 'accepted', why: expect.stringContaining('This quick check has a chance') });
   const fixed = await faultline(`campaign ${settings} --nemesis partition --prune-passes --store fixed`);
   expect([fixed.code, fixed.stdout]).toEqual([0, expect.stringContaining('accepted, but not found')]);
   expect(readdirSync(join(project, 'fixed/latest')).sort()).toEqual(['run.json', 'verdict.json']);
   expect(globSync('fixed/campaigns/*/report.html', { cwd: project })).toHaveLength(1);
+
+  writeFileSync(join(project, 'faultline-accepted.yaml'), '');
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/rate: \{failed.*/, 'rate: {failed: 7, replays: 10}'));
+  const tested = async (line: string) => JSON.parse((await faultline(line)).stdout);
+  expect(await tested('test --json')).toMatchObject({ verdict: 'pass', state: 'not recurred', replays: 5 });
+  expect(await tested('test --confirm --json')).toMatchObject({ verdict: 'pass', state: 'fixed', replays: 7 });
 });

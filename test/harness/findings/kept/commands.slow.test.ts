@@ -88,10 +88,11 @@ test('a recipe fails with its bug, and passes only once its steps have hit often
   expect(await tested()).toMatchObject({ state: 'recurred' });
 
   writeFileSync(join(project, 'defects'), '');
-  expect(await tested()).toMatchObject({ state: 'fixed' });
+  expect(await tested()).toMatchObject({ state: 'not recurred', why: expect.stringMatching(/chance of about \d+%/) });
+  expect(await tested('--confirm')).toMatchObject({ state: 'fixed' });
 
   edit(path, /any step or fault: \d+/, 'any step or fault: 5000');
-  expect(await tested('--for 1s')).toMatchObject({ state: 'undecided', why: expect.stringMatching(/test --for \d+m/) });
+  expect(await tested('--confirm --for 1s')).toMatchObject({ state: 'undecided', why: expect.stringMatching(/test --confirm --for \d+m/) });
 
   edit(path, 'restart.1,kill', 'restart.1.no-such-group,kill');
   expect(await tested()).toMatchObject({ state: 'undecided', why: expect.stringContaining('completed no step') });

@@ -2,12 +2,13 @@ import { expect, onTestFinished, test } from 'vitest';
 import { defineFault } from '../../../../harness/config/define-fault.ts';
 import { faultIn } from '../../../../harness/config/fault-in.ts';
 import { measureTest } from '../../../../harness/findings/kept/measure-test.ts';
+import { requiredFaults } from '../../../../harness/findings/kept/test-faults.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
 import { registerOwnFaults } from '../../../../nemesis/parse-nemesis.ts';
 import { writeProject } from '../../../support/project.ts';
 import { sampleRun, sampleVerdict } from '../../store/sample-run.ts';
 
-test("a recipe needs the user's own fault, although no schedule records it", async () => {
+test("a recipe requires the user's own fault, but does not claim to need it", async () => {
   const wipe = defineFault({ name: 'wipe', summary: 'wipes a node', inject() {}, heal() {}, holds: () => true });
   registerOwnFaults([faultIn(wipe)]);
   onTestFinished(() => registerOwnFaults([]));
@@ -21,5 +22,6 @@ test("a recipe needs the user's own fault, although no schedule records it", asy
     { directory, schedule: { request, actions: [] }, records } as never,
     { sought: { kind: 'stale read' }, isFresh: false } as never,
   );
-  expect(measured?.content.needs).toEqual(['wipe']);
+  expect(measured).toMatchObject({ content: { needs: [] }, unsettled: ['wipe'] });
+  expect(requiredFaults(measured!.content)).toEqual(['wipe']);
 });

@@ -218,15 +218,47 @@ test('shrinking seeks the kind that is not accepted, and ignores the other', () 
   expect(() => soughtIn(diagnosis!, [], 'lost writes')).toThrow("'lost write'");
 });
 
+const needsWith = (bugs: Bug[], { rate = { failed: 10, replays: 10 }, until = signal } = {}) =>
+  needsOf({ schedule: scheduleWith(['pause', 'partition']), rate, cause: undefined }, stale, {
+    replayer: systemWith(bugs).replayer,
+    signal: until,
+  });
+
 test('of two faults that replace each other, one stays needed', async () => {
-  const cause = { needs: ['pause', 'partition'].map((fault) => ({ fault, change: 'removed', result: 'not needed' })) };
-  const needs = (bugs: Bug[]) =>
-    needsOf(scheduleWith(['pause', 'partition']), stale, cause as never, {
-      replayer: systemWith(bugs).replayer,
-      signal,
-    });
-  expect(await needs([stale, { ...stale, needs: ['pause'] }])).toEqual(['partition']);
-  expect(await needs([{ ...stale, needs: [] }])).toEqual([]);
+  expect(await needsWith([stale, { ...stale, needs: ['pause'] }])).toEqual({ needs: ['partition'], unsettled: [] });
+  expect(await needsWith([{ ...stale, needs: [] }])).toMatchObject({ needs: [], withoutFaults: { rate: { failed: 1 } } });
+});
+
+test('a fault is not needed just because there was no time, or the bug is too rare, to show otherwise', async () => {
+  const both = [{ ...stale, needs: ['pause', 'partition'] }];
+  const unsettled = { needs: [], unsettled: ['partition', 'pause'] };
+  expect(await needsWith(both)).toEqual({ needs: ['partition', 'pause'], unsettled: [] });
+  expect(await needsWith(both, { until: AbortSignal.abort() })).toEqual(unsettled);
+  expect(await needsWith(both, { rate: { failed: 1, replays: 50 } })).toEqual(unsettled);
+});
+
+test('another kind of violation without faults does not show that the finding needs none', async () => {
+  const result = await needsWith([stale, { kind: 'lost write', needs: [] }]);
+  expect(result).toEqual({ needs: [], unsettled: ['partition'] });
+});
+
+test.each([
+  ['the same bug', stale, all, undefined],
+  ['a bug without faults', { ...stale, needs: [] }, all, /without partition/],
+  ['a bug with another fault', { ...stale, needs: ['kill'] }, ['kill'], /is known only with partition/],
+])('a finding whose fault was not shown to be needed, and %s', async (_, bug, faults, why) => {
+  const finding = { ...known(stale), needs: [], replay: { schedule: scheduleWith(['partition']) } } as never;
+  expect((await triaged([finding], [bug], faults)).newFinding?.why).toEqual(why && expect.stringMatching(why));
+});
+
+test.each([
+  [[], undefined],
+  [['pause'], /did not recur in 6 replays without faults/],
+])('a recipe without faults, and a bug that needs %j', async (needs, why) => {
+  const recipe = { request: { ...scheduleWith([]).request, nemesis: 'none' } };
+  const finding = { ...known(stale), needs: [], recipe } as never;
+  const { newFinding } = await triaged([finding], [{ ...stale, needs }], all);
+  expect(newFinding?.why).toEqual(why && expect.stringMatching(why));
 });
 
 test.each(Object.keys(actionKinds).filter((kind) => !['administer', 'upgrade', 'pause-client'].includes(kind)))(
@@ -241,11 +273,10 @@ test('an admin action that the system no longer has cannot be injected', () => {
   expect(() => proofRequestOf(schedule)).toThrow("unknown admin action 'rebalance'");
 });
 
-test('the replay of an accepted finding is new if it also fails without its fault', async () => {
-  const own = known(stale);
-  expect((await triaged([own], [stale], ['partition', 'kill'], { own })).accepted).toEqual(['known']);
-  const { newFinding } = await triaged([own], [{ ...stale, needs: [] }], ['partition'], { own });
-  expect(newFinding?.why).toContain('without partition');
+test('the test of an accepted finding takes no further replay once it has recurred', async () => {
+  const ofReplay = known(stale);
+  for (const own of [ofReplay, { ...ofReplay, recipe: { request: scheduleWith([]).request } } as KeptFinding])
+    expect(await triaged([own], [stale], all, { own })).toEqual({ accepted: ['known'], doubts: [], replays: 0 });
 });
 
 test.each([
@@ -254,13 +285,6 @@ test.each([
   ['random-walk:steps:depose-leaders,partition', stale, /depose-leaders, which did not precede/],
 ])('the recipe %s and the bug %j', async (nemesis, bug, why) => {
   const recipe = { request: { ...scheduleWith([]).request, nemesis } };
-  const { newFinding } = await triaged([{ ...known(stale), recipe } as KeptFinding], [bug], all);
+  const { newFinding } = await triaged([{ ...known(stale), needs: [], recipe } as never], [bug], all);
   expect(newFinding?.why).toEqual(why && expect.stringMatching(why));
-});
-
-test('the run of an accepted recipe is new if it also fails without faults', async () => {
-  const own = { ...known(stale), recipe: { request: scheduleWith([]).request } } as KeptFinding;
-  expect((await triaged([own], [stale], ['partition'], { own })).accepted).toEqual(['known']);
-  const { newFinding } = await triaged([own], [{ ...stale, needs: [] }], ['partition'], { own });
-  expect(newFinding?.why).toContain('without faults');
 });

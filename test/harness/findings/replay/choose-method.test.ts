@@ -3,8 +3,10 @@ import type { Replayer } from '../../../../harness/findings/replay/attempts.ts';
 import { chooseMethod, type Method } from '../../../../harness/findings/replay/choose-method.ts';
 import { searchSmaller } from '../../../../harness/findings/replay/reduce.ts';
 import { shrinkableRecipe } from '../../../../harness/findings/replay/shrinkable-recipe.ts';
+import { simpleMethodsOf } from '../../../../harness/findings/replay/simple-methods.ts';
 import { defaults } from '../../../../harness/run/plan.ts';
 import { isSchedule, type Repeatable } from '../../../../harness/run/recipe.ts';
+import type { Schedule } from '../../../../harness/store/schedule/schedule.ts';
 import { randomFrom } from '../../../../harness/support/random.ts';
 
 const nemesis =
@@ -51,9 +53,9 @@ function systemWith(kindOf: (subject: Repeatable) => string | undefined, seconds
   return { stored, runs, options: { replayer, sought, signal: over.signal } };
 }
 
-async function choose(kindOf: (subject: Repeatable) => string | undefined) {
+async function choose(kindOf: (subject: Repeatable) => string | undefined, simple: Method[] = []) {
   const { stored, runs, options } = systemWith(kindOf, 1200);
-  const choice = await chooseMethod(methods, { ...options, isLate: () => false, onRun: () => undefined });
+  const choice = await chooseMethod([...simple, ...methods], { ...options, isLate: () => false, onRun: () => undefined });
   const kept = [...(choice.chosen ? [choice.chosen.example.run] : []), ...choice.others];
   expect([...stored].sort()).toEqual(kept.map(({ directory }) => directory).sort());
   return { ...choice, runs };
@@ -82,6 +84,52 @@ test('errors of one method leave the others, and errors of all end the choice', 
   const ofReplays = await choose((subject) => (isSchedule(subject) ? 'error' : 'lost write'));
   expect([ofReplays.chosen?.name, ofReplays.error]).toEqual(['recipe', undefined]);
   expect(await choose(() => 'error')).toMatchObject({ chosen: undefined, error: 'no port' });
+});
+
+/** A write at 5 s causes what a final read shows. */
+const schedule: Schedule = {
+  version: 2,
+  request,
+  leaders: [],
+  progressTest: false,
+  final: true,
+  endedMs: 60_000,
+  actions: [
+    { kind: 'pause', node: 'n1', atMs: 6000, untilMs: 7000 },
+    { kind: 'kill', node: 'n2', atMs: 30_000, untilMs: 31_000 },
+    { kind: 'kill', node: 'n3', atMs: 50_000, untilMs: 51_000 },
+  ],
+  operations: [5000, 20_000, 59_000].map((atMs) => ({ atMs, client: 0, f: 'add', key: 's0', value: atMs, node: 'n1' })),
+};
+const simple = simpleMethodsOf(schedule, request, [5000, 60_000]);
+
+test('the simple methods have no fault and then one kind each, and keep only the seconds around the cause', () => {
+  expect(simple.map((method) => [method.name, method.simple?.faults])).toEqual([
+    ['replay', []],
+    ['recipe', []],
+    ['replay', ['pause']],
+    ['replay', ['kill']],
+  ]);
+  const replays = simple.map(({ subject }) => subject).filter(isSchedule);
+  expect(replays.map(({ operations }) => operations.map(({ value }) => value))).toEqual([[5000], [5000], [5000]]);
+  expect(replays.map(({ actions }) => actions)).toMatchObject([[], [{ node: 'n1' }], [{ node: 'n2' }]]);
+});
+
+const hasKill = (subject: Repeatable) => isSchedule(subject) && subject.actions.some(({ kind }) => kind === 'kill');
+
+test.each([
+  ['always', () => true, 'replay', []],
+  ['in fresh runs', (subject: Repeatable) => !isSchedule(subject), 'recipe', []],
+  ['with a kill', hasKill, 'replay', ['kill']],
+])('a bug that shows %s gets its simplest method, and no other is tried', async (_, fails, name, faults) => {
+  const { chosen, tried } = await choose((subject) => (fails(subject) ? 'lost write' : undefined), simple);
+  expect([chosen?.name, chosen?.simple?.faults]).toEqual([name, faults]);
+  expect(tried.filter((one) => one.simple === undefined && one.sampler.replays > 0)).toEqual([]);
+});
+
+test('another kind of violation without faults is not taken for the simplest cause', async () => {
+  const { chosen, others } = await choose((subject) => (hasKill(subject) ? 'lost write' : 'stale read'), simple);
+  expect([chosen?.simple?.faults, others.length]).toEqual([['kill'], 1]);
 });
 
 async function shrink(kindOf: (subject: Repeatable) => string | undefined) {
