@@ -20,7 +20,7 @@ import type { VerdictRecord } from '../../store/run-record.ts';
 import { limitMs as loadMsOf } from '../../store/schedule/times.ts';
 import { readSchedule } from '../../store/schedule-file.ts';
 import { defined } from '../../support/defined.ts';
-import { shellCommand } from '../../support/format.ts';
+import { counted, shellCommand } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import type { CheckedRun } from './attempts.ts';
 import {
@@ -70,6 +70,7 @@ const simpleShare = 0.2;
 /** To stop the last cluster and write the report. */
 const maxClosingMs = 5000;
 const maxStoryFaults = 12;
+const runNames = { replay: 'replay', recipe: 'fresh run', original: 'original run' } as const;
 
 export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions): Promise<ShrinkOutcome> {
   const { limitMs, signal } = options;
@@ -142,7 +143,9 @@ function choose(work: Work, methods: readonly Method[]): Promise<Choice> {
     simpleSignal: until(monotonicMs() + simpleShare * limitMs, signal),
     isLate: () => monotonicMs() > endMs - (1 - choosingShare) * limitMs,
     onRun(tried) {
-      const counts = methodsIn(tried).map(({ method, failed, replays }) => `${method} ${failed} of ${replays}`);
+      const counts = methodsIn(tried).map(
+        ({ method, failed, replays }) => `${failed} of ${counted(replays, runNames[method])}`,
+      );
       progress.show(`failures so far: ${counts.join(', ')}`);
     },
   });

@@ -92,7 +92,10 @@ test('a recipe fails with its bug, and passes only once its steps have hit often
   expect(await tested('--confirm')).toMatchObject({ state: 'fixed' });
 
   edit(path, /any step or fault: \d+/, 'any step or fault: 5000');
-  expect(await tested('--confirm --for 1s')).toMatchObject({ state: 'undecided', why: expect.stringMatching(/test --confirm --for \d+m/) });
+  expect(await tested('--confirm --for 1s')).toMatchObject({
+    state: 'undecided',
+    why: expect.stringMatching(/test --confirm --for \d+m/),
+  });
 
   edit(path, 'restart.1,kill', 'restart.1.no-such-group,kill');
   expect(await tested()).toMatchObject({ state: 'undecided', why: expect.stringContaining('completed no step') });

@@ -226,7 +226,10 @@ const needsWith = (bugs: Bug[], { rate = { failed: 10, replays: 10 }, until = si
 
 test('of two faults that replace each other, one stays needed', async () => {
   expect(await needsWith([stale, { ...stale, needs: ['pause'] }])).toEqual({ needs: ['partition'], unsettled: [] });
-  expect(await needsWith([{ ...stale, needs: [] }])).toMatchObject({ needs: [], withoutFaults: { rate: { failed: 1 } } });
+  expect(await needsWith([{ ...stale, needs: [] }])).toMatchObject({
+    needs: [],
+    withoutFaults: { rate: { failed: 1 } },
+  });
 });
 
 test('a fault is not needed just because there was no time, or the bug is too rare, to show otherwise', async () => {

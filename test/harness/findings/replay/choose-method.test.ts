@@ -55,7 +55,11 @@ function systemWith(kindOf: (subject: Repeatable) => string | undefined, seconds
 
 async function choose(kindOf: (subject: Repeatable) => string | undefined, simple: Method[] = []) {
   const { stored, runs, options } = systemWith(kindOf, 1200);
-  const choice = await chooseMethod([...simple, ...methods], { ...options, isLate: () => false, onRun: () => undefined });
+  const choice = await chooseMethod([...simple, ...methods], {
+    ...options,
+    isLate: () => false,
+    onRun: () => undefined,
+  });
   const kept = [...(choice.chosen ? [choice.chosen.example.run] : []), ...choice.others];
   expect([...stored].sort()).toEqual(kept.map(({ directory }) => directory).sort());
   return { ...choice, runs };
