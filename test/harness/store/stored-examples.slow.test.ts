@@ -262,7 +262,7 @@ test.each([
   ['kept-e46dd270', 'lost-write-kill has recurred'],
   ['recipe-e46dd270', 'lost-write-kill has recurred'],
 ])('the finding of %s recurs', async (example, message) => {
-  const tested = await open(example).faultline('test');
+  const tested = await open(example).faultline('test --confirm');
   expect(tested).toMatchObject({ code: 1, text: expect.stringContaining(message) });
 });
 
