@@ -41,7 +41,7 @@ import {
   secondsNeeded,
 } from './replay-count.ts';
 import type { KeptResult } from './result.ts';
-import { requiredFaults } from './test-faults.ts';
+import { faultsOfTest } from './test-faults.ts';
 import { triage } from './triage.ts';
 
 export interface KeptTesterOptions {
@@ -147,7 +147,7 @@ export class KeptTester {
     const most = needed ?? (isQuick ? maxReplays(replay) : replaysOfRare(replay));
     if (most === 0) return withoutTest(finding, isAccepted);
     const schedule = this.#withSettings(finding, replay.schedule, replay.requiredOptions);
-    const neededFaults = withOnly(requiredFaults(finding), schedule);
+    const neededFaults = withOnly(faultsOfTest(finding), schedule);
     const proof = proofRequestOf(neededFaults);
     const replays: Doubt[][] = [];
     const seconds = proof === undefined ? quickSeconds : quickSecondsBeforeProof;

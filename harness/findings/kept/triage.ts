@@ -5,12 +5,11 @@
 
 import { join } from 'node:path';
 import { basicFaultOf } from '../../../nemesis/actions/basic-fault.ts';
-import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { isOwnFault } from '../../../nemesis/parse-nemesis.ts';
 import { healStep } from '../../../nemesis/walk/recipe-steps.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { plan } from '../../run/plan.ts';
-import { listedFaults, type Recipe, stepsOf, stepsUntil } from '../../run/recipe.ts';
+import { type Recipe, stepsOf, stepsUntil } from '../../run/recipe.ts';
 import { failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import type { Doubt } from '../../store/doubts.ts';
 import { readRunRecord } from '../../store/layout.ts';
@@ -176,17 +175,16 @@ class Attribution {
   /** Replays rarely show such a finding. So the run must have taken the same steps, and must not fail without faults. */
   async #mismatchWithRecipe(finding: KeptFinding, recipe: Recipe, schedule: Schedule): Promise<Mismatch | undefined> {
     const { name } = finding;
+    if (requiredFaults(finding).includes('all'))
+      return { why: `it is not known which faults ${name} needs, so it explains no other run` };
     const lastMs = Math.max(...(await this.#moments(schedule)));
     const wanted = stepsOf(recipe).map((step) => step.name);
     const taken = stepsUntil(lastMs, schedule, Math.max(minComparedSteps, wanted.length)).map((step) => step.name);
     const actions = schedule.actions.filter(({ atMs }) => atMs <= lastMs);
     const faults = [
       ...faultsIn({ actions }),
-      // A scenario, or `all`, acts through other faults than it names.
+      // A scenario acts through other faults than it names.
       ...actions.flatMap(({ fault }) => fault ?? []),
-      ...listedFaults(schedule)
-        .map(faultNameIn)
-        .filter((fault) => fault === 'all'),
       ...(await ownFaultsOfRun(this.#run.directory)),
     ];
     const lacking =

@@ -285,6 +285,7 @@ test('the test of an accepted finding takes no further replay once it has recurr
 test.each([
   ['partition', stale, undefined],
   ['partition', { ...stale, needs: [] }, /without faults/],
+  ['all', stale, /not known which faults/],
   ['random-walk:steps:depose-leaders,partition', stale, /depose-leaders, which did not precede/],
 ])('the recipe %s and the bug %j', async (nemesis, bug, why) => {
   const recipe = { request: { ...scheduleWith([]).request, nemesis } };
