@@ -1,5 +1,5 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import { formatKey, plainText } from './describe-value.ts';
+import { checksumOf, formatKey, plainText } from './describe-value.ts';
 import { formatList } from './grammar.ts';
 
 type Step = readonly [f: string, key: Value, value: Value];
@@ -36,10 +36,10 @@ function grouped(steps: readonly Step[]): (readonly [f: string, steps: readonly 
   return groups;
 }
 
-/** Abbreviates a long list to its length and last elements. */
+/** Abbreviates a long list to its length, a checksum and its last elements. */
 function abbreviate(value: Value): string {
   if (!Array.isArray(value) || value.length <= maxElements) return plainText(value);
-  return `${value.length} elements, the last ${value
+  return `${value.length} elements (#${checksumOf(JSON.stringify(value))}), the last ${value
     .slice(1 - maxElements)
     .map(plainText)
     .join(', ')}`;

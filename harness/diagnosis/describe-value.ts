@@ -21,7 +21,7 @@ export const formatKey = (key: Value | undefined): string =>
 /** Empty, padded, with control characters, or like the JSON of another value. */
 const unclear = /^$|^[ "[{]| $|[\p{Cc}\p{Cs}]|^(?:null|true|false|-?\d+(?:\.\d+)?(?:e[+-]\d+)?)$/u;
 /** Terminals and pages drop these characters, or show them as a space. */
-const invisible = /[\p{Cc}\p{Cf}]|[^\S ]|(?<= ) /gu;
+const invisible = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]|[^\S ]|(?<= ) /gu;
 
 function visibleJson(value: Value): string {
   const json = JSON.stringify(value).replaceAll(invisible, escaped);
@@ -44,7 +44,7 @@ export function shortened(text: string, maxLength: number): string {
 }
 
 /** FNV-1a with 32 bits. */
-function checksumOf(text: string): string {
+export function checksumOf(text: string): string {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
   return (hash >>> 0).toString(36).padStart(7, '0');

@@ -20,6 +20,14 @@ const neverWritten = new KeyStates([]);
 
 const precedes = ({ order }: Scan, a: string, b: string): boolean => (order === 'descending' ? a > b : a < b);
 
+/** Stores sort by UTF-8 or by UTF-16, which differ where a surrogate meets a character from U+E000. */
+function dependsOnEncoding(a: string, b: string): boolean {
+  let at = 0;
+  while (at < a.length && a[at] === b[at]) at++;
+  const units = [a.charCodeAt(at), b.charCodeAt(at)];
+  return Math.min(...units) >= 0xd800 && Math.min(...units) < 0xe000 && Math.max(...units) >= 0xe000;
+}
+
 /** Checks one scan at a time against the writes of a history, and finds its first anomaly of each kind. */
 export class ScanCheck {
   readonly #history: History;
@@ -110,7 +118,12 @@ export class ScanCheck {
       // Without an order, a key that was deleted and created again may have a new place.
       if (seen.has(key) && !scan.mayRepeat && (scan.order !== 'any' || lasting.has(key)))
         return { ...anomaly('repeated', ' twice'), causes };
-      if (scan.order !== 'any' && previous !== undefined && precedes(scan, key, previous))
+      if (
+        scan.order !== 'any' &&
+        previous !== undefined &&
+        precedes(scan, key, previous) &&
+        !dependsOnEncoding(key, previous)
+      )
         return { ...anomaly('unordered', ` after ${previous}, but its order is ${scan.order}`), causes };
       const isPossible = this.#statesOf(key).presentIn(windowTo(page), entry.value).length > 0;
       return isPossible ? undefined : this.#impossibleEntry(entry, page, windowTo(page));
@@ -151,7 +164,8 @@ export class ScanCheck {
     const listed = new Set(scan.pages.flatMap(({ entries }) => entries.map(({ key }) => key)));
     const key = lasting.find((one) => !listed.has(one));
     if (key === undefined) return undefined;
-    const passes = ({ entries }: Page): boolean => entries.some((entry) => precedes(scan, key, entry.key));
+    const passes = ({ entries }: Page): boolean =>
+      entries.some((entry) => scan.includes(entry.key) && precedes(scan, key, entry.key));
     const page = (scan.order === 'any' ? undefined : scan.pages.find(passes)) ?? last;
     const causes = (): (Change | undefined)[] => [
       this.#states.get(key)?.lastBefore(window.from),

@@ -52,7 +52,7 @@ function firstGrants(evidence: Evidence, overlap: number): Grants {
   return { first, second };
 }
 
-/** When the last lease that these operations obtained was due to end, counted from the request. */
+/** When the last lease that these operations obtained was due to end, counted from the request unless it waited. */
 export function leaseEnd(history: History, operations: readonly number[]): StoryLine[] {
   const granted = operations.filter((op) => succeeded(history, op)).sort((a, b) => a - b);
   const grant = granted.findLast((op) => operationName(history, op) === 'acquire');
@@ -60,8 +60,10 @@ export function leaseEnd(history: History, operations: readonly number[]): Story
   if (!history.timed || grant === undefined || typeof ttlMs !== 'number') return [];
   const last = granted.findLast((op) => ownerOf(history, op) === ownerOf(history, grant)) ?? grant;
   if (operationName(history, last) === 'release') return [];
-  const fromNs = cellOf(history.invokedNs, last);
-  const text = `the lease of ${ttlMs / 1000} s, requested at ${formatTime(fromNs)}, is due to end`;
+  const mayWait = requestField(history, last, 'waitMs') !== undefined;
+  const isFromGrant = mayWait && requestField(history, last, 'startsAt') === 'grant';
+  const fromNs = cellOf(isFromGrant ? history.completedNs : history.invokedNs, last);
+  const text = `the lease of ${ttlMs / 1000} s, ${isFromGrant ? 'granted' : 'requested'} at ${formatTime(fromNs)}, is due to end`;
   return [{ atNs: fromNs + ttlMs * 1e6, text }];
 }
 

@@ -1,6 +1,6 @@
 import type { History } from '../../../checkers/history/history.ts';
 import { MajorityCrashes } from './majority-crashes.ts';
-import { isValue, type Overwrite, valueRead, valueWritten } from './overwrite.ts';
+import { isValue, type Overwrite, valueExpected, valueRead, valueWritten } from './overwrite.ts';
 
 /**
  * Whether the newer value that a read missed was lost: no later operation saw it, and either a majority had crashed
@@ -12,10 +12,12 @@ export function neverReturned(history: History, read: number, { by, cause }: Ove
   let lastSeen = cause;
   let isRewritten = false;
   let isSwapped = false;
-  for (let op = cause + 1; op < history.length; op++) {
+  for (let op = 0; op < history.length; op++) {
     if (history.key[op] !== history.key[read]) continue;
     const seen = valueRead(history, op);
-    if (isValue(seen, by) && !history.precedes(op, read)) return false;
+    if (isValue(seen === undefined ? valueExpected(history, op) : seen, by) && !history.precedes(op, read))
+      return false;
+    if (op <= cause) continue;
     if (isValue(seen, by)) lastSeen = op;
     const written = valueWritten(history, op);
     isRewritten ||= isValue(written, found);

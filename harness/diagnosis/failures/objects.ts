@@ -1,4 +1,4 @@
-import { ABSENT, type History, OK, UNKNOWN } from '../../../checkers/history/history.ts';
+import { ABSENT, OK } from '../../../checkers/history/history.ts';
 import { tokenOrder } from '../../../checkers/properties/locks/token-order.ts';
 import { findingRecord } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
@@ -9,7 +9,7 @@ import { counterFailure } from './counters.ts';
 import { Evidence } from './evidence.ts';
 import { explanationOf } from './first-explanation.ts';
 import { leaseEnd, usesBefore } from './locks.ts';
-import { findSource } from './overwrite.ts';
+import { findConflict, findSource } from './overwrite.ts';
 import { propertyFailure } from './properties.ts';
 import { modelOf, recheckLimits } from './recheck.ts';
 import { registerFailure } from './registers.ts';
@@ -82,17 +82,10 @@ function unexplained(evidence: Evidence): Failure | undefined {
     culprit: answer === undefined ? culprit : { op: culprit, answer },
     causes,
     witnesses: uses,
-    conflicting: source !== undefined && isConflict(history, source, others) ? causes : undefined,
+    conflicting: source === undefined ? undefined : findConflict(history, source, culprit),
   });
   return isLock ? { ...failure, events: leaseEnd(history, others) } : failure;
 }
-
-/**
- * A swap with an unknown outcome took effect, although the other writes leave no moment at which it could have. Unlike a
- * lost or an overwritten value, its value was never right, so the violation dates from the writes and not from the read.
- */
-const isConflict = (history: History, source: number, others: readonly number[]): boolean =>
-  history.outcome[source] === UNKNOWN && operationName(history, source) === 'cas' && others.length > 0;
 
 function describeLockFailure(evidence: Evidence, op: number, f: string): Description {
   const { history } = evidence;

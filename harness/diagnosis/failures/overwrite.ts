@@ -1,4 +1,4 @@
-import { ABSENT, FAILED, type History, OK } from '../../../checkers/history/history.ts';
+import { ABSENT, FAILED, type History, OK, UNKNOWN } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { same } from '../../../checkers/models/value.ts';
 import { cellOf, inputOf, operationName, outputOf, startsBeforeEnd } from '../history-columns.ts';
@@ -48,13 +48,26 @@ export function findSource(history: History, read: number): number | undefined {
   return found === undefined ? undefined : writersOf(history, startedOnKey(history, read), found).at(-1);
 }
 
+/**
+ * The source of a read and its rival, if the source is a swap with an unknown outcome, and an acknowledged swap replaced
+ * the same value, which was there only once. The violation then dates from the two swaps, and not from the read.
+ */
+export function findConflict(history: History, source: number, read: number): number[] | undefined {
+  const expected = history.outcome[source] === UNKNOWN ? valueExpected(history, source) : undefined;
+  if (expected === undefined) return undefined;
+  const own = startedOnKey(history, read);
+  if (writersOf(history, own, expected).length > (expected === null ? 0 : 1)) return undefined;
+  const rival = own.find((op) => history.outcome[op] === OK && isValue(valueExpected(history, op), expected));
+  return rival === undefined ? undefined : [source, rival];
+}
+
 /** The last write of a value that differs from the one found only in its type, as 1 does from "1". */
 export function findWriteOfOtherType(history: History, read: number): number | undefined {
   const textOf = (value: Value | undefined) => (typeof value === 'string' ? value : JSON.stringify(value));
   const found = valueRead(history, read);
   return startedOnKey(history, read).findLast((op) => {
     const written = valueWritten(history, op);
-    return typeof written !== typeof found && textOf(written) === textOf(found);
+    return history.outcome[op] !== FAILED && typeof written !== typeof found && textOf(written) === textOf(found);
   });
 }
 
@@ -96,7 +109,14 @@ export function valueRead(history: History, op: number): Value | undefined {
   if (history.outcome[op] !== OK) return undefined;
   const f = operationName(history, op);
   if (f === 'read') return history.output[op] === ABSENT ? undefined : outputOf(history, op);
-  const pair = f === 'cas' && !isRefused(history, op) ? inputOf(history, op) : undefined;
+  return valueExpected(history, op);
+}
+
+/** The value that a swap replaced, if it may have taken effect. */
+export function valueExpected(history: History, op: number): Value | undefined {
+  const mayHaveSwapped =
+    operationName(history, op) === 'cas' && history.outcome[op] !== FAILED && !isRefused(history, op);
+  const pair = mayHaveSwapped ? inputOf(history, op) : undefined;
   return Array.isArray(pair) ? pair[0] : undefined;
 }
 

@@ -11,9 +11,9 @@ import { findingRecord } from '../../../harness/store/run-record.ts';
 import { unlimited } from '../../checkers/properties/check-helpers.ts';
 
 function diagnosisOf(checker: Checker, events: readonly object[], stored: Partial<StoredRunInfo> = {}) {
-  const read = readHistory(events.map((event) => `${JSON.stringify(event)}\n`).join(''), { format: 'jsonl' });
-  if (read.kind !== 'history') throw new Error(JSON.stringify(read.problems));
-  const { history } = read;
+  const parsed = readHistory(events.map((event) => `${JSON.stringify(event)}\n`).join(''), { format: 'jsonl' });
+  if (parsed.kind !== 'history') throw new Error(JSON.stringify(parsed.problems));
+  const { history } = parsed;
   const facts = factsOf(history, { run: undefined, schedule: undefined, ...stored });
   const diagnosis = diagnose({ history, findings: [findingRecord(checker.check(history, unlimited))], facts })!;
   return { ...diagnosis, lines: formatStory(diagnosis.story) };
@@ -63,6 +63,60 @@ test('a fault during the conflicting writes is shown', () => {
 test('a fault between a write and the read that misses it is shown', () => {
   const events = timed([1, 2, { f: 'write', key: 'x', value: 1 }], [8, 9, { f: 'read', key: 'x' }, { value: null }]);
   expect(diagnosisOf(linearizable('kv'), events, killedAt(5)).lines).toContain('5.000 s  n1 is killed');
+});
+
+const write = (value: unknown) => ({ f: 'write', key: 'x', value });
+const swap = (from: unknown, to: unknown) => ({ f: 'cas', key: 'x', value: [from, to] });
+const read = { f: 'read', key: 'x' };
+
+test('a timed-out swap without a rival does not hide a later fault', () => {
+  const events = timed(
+    [1, 2, write(1)],
+    [2.5, 3, swap(1, 2), { type: 'info' }],
+    [4, 5, write(3)],
+    [6, 7, read, { value: 3 }],
+    [20, 21, read, { value: 2 }],
+  );
+  const { lines, sentence } = diagnosisOf(linearizable('kv'), events, killedAt(10));
+  expect(lines).toContain('10.000 s  n1 is killed');
+  expect(sentence).not.toContain('before any fault');
+});
+
+test.each<Call>([
+  [1.5, 9, read, { value: 2 }],
+  [8, 9, swap(2, 4), { type: 'info' }],
+])('a write is not called lost if another operation may have seen it (%#)', (...other) => {
+  const events = timed([0, 1, write(1)], [2, 3, write(2)], [4, 5, read, { value: 1 }], [6, 7, swap(1, 3)], other);
+  expect(diagnosisOf(linearizable('kv'), events).headline).not.toContain('lost');
+});
+
+test('a failed write does not explain a read by its type', () => {
+  const events = timed([1, 2, write('1'), { type: 'fail' }], [3, 4, read, { value: 1 }]);
+  expect(diagnosisOf(linearizable('kv'), events).sentence).not.toContain('types');
+});
+
+test('a lease that waited counts from its grant', () => {
+  const acquire = (owner: string) => ({
+    f: 'acquire',
+    key: 'l',
+    value: { owner, ttlMs: 1000, waitMs: 500, startsAt: 'grant' },
+  });
+  const events = timed([1, 1.4, acquire('a'), { result: 1 }], [1.5, 1.6, acquire('b'), { result: 2 }]);
+  expect(diagnosisOf(linearizable('fenced-mutex'), events).lines).toContain(
+    '2.400 s  the lease of 1 s, granted at 1.400 s, is due to end',
+  );
+});
+
+test('a scan in the order of UTF-8 is in order', () => {
+  const keys = ['a\uff21', 'a\u{1f600}'];
+  const events = timed(...keys.map((key, at): Call => [at, at + 0.5, { f: 'write', key, value: 1 }]), [
+    3,
+    4,
+    { f: 'scan-prefix', value: { scan: 1, prefix: 'a', cursor: null } },
+    { value: keys.map((key) => [key, 1]), result: { cursor: null } },
+  ]);
+  const parsed = readHistory(events.map((event) => JSON.stringify(event)).join('\n'));
+  expect(parsed.kind === 'history' && listings().check(parsed.history, unlimited).verdict.kind).toBe('pass');
 });
 
 test('only the log events of the nodes involved are shown', () => {
