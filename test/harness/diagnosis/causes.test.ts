@@ -82,10 +82,10 @@ test('a timed-out swap without a rival does not hide a later fault', () => {
   expect(sentence).not.toContain('before any fault');
 });
 
-test.each<Call>([
+test.for<Call>([
   [1.5, 9, read, { value: 2 }],
   [8, 9, swap(2, 4), { type: 'info' }],
-])('a write is not called lost if another operation may have seen it (%#)', (...other) => {
+])('a write is not called lost if another operation may have seen it (%#)', (other) => {
   const events = timed([0, 1, write(1)], [2, 3, write(2)], [4, 5, read, { value: 1 }], [6, 7, swap(1, 3)], other);
   expect(diagnosisOf(linearizable('kv'), events).headline).not.toContain('lost');
 });
