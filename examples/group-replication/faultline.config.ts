@@ -76,6 +76,8 @@ const groupReplication = defineSystem({
   logErrors: ['Database page corruption on disk'],
   start,
   afterStart: (_, { nodes }) => rejoin(nodes),
+  // Stops and starts the replication of each member that the group has expelled.
+  repair: (_, { nodes }) => rejoin(nodes),
   async connect({ host, port }) {
     const client = await createConnection({ host, port, user: 'app', database: 'test' }).catch((error) => {
       if (error.errno === serverOfflineMode) alert({ host, port });

@@ -102,6 +102,7 @@ export async function rejoin(members: readonly Address[]): Promise<boolean> {
 }
 
 // An expelled member restarts by itself, and then stays in offline mode until an operator acts.
+// That can happen while a fault is still active, when `repair` does not run.
 export function alert(member: Address): void {
   const members = groupsByMember.get(nameOf(member));
   // The next refused client repeats a repair that fails.

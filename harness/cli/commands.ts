@@ -117,7 +117,7 @@ const coreGroups: readonly CommandGroup[] = [
       {
         usage: 'init [path]',
         summary:
-          'write a system file: for a cluster, with --workload or --command; otherwise for the web application here',
+          'write a system file: for the application here, for a workload, or for a cluster that --command starts',
         examples: [
           'init my-db.yaml --workload register',
           "init my-db.yaml --command './db --port {{clientPort}}'",

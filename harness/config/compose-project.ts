@@ -276,6 +276,7 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
       const same = ownRole(system, name);
       const bootstrap = same?.bootstrap ?? (name === clientsUse ? system.bootstrap : undefined);
       const afterStart = same?.afterStart ?? (name === clientsUse ? system.afterStart : undefined);
+      const repair = same?.repair ?? (name === clientsUse ? system.repair : undefined);
       return {
         name,
         nodes: nodes.map((node) => node.name),
@@ -288,6 +289,7 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
         ...(same?.status && name !== clientsUse && { status: same.status }),
         ...(bootstrap && { bootstrap }),
         ...(afterStart && { afterStart }),
+        ...(repair && { repair }),
       };
     }),
   };

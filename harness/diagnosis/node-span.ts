@@ -1,9 +1,9 @@
 import type { ActionState } from '../../nemesis/actions/wording.ts';
 
 /** A temporary condition of a node. */
-export type NodeState = ActionState | 'leader';
+export type NodeState = ActionState | 'leader' | 'repair';
 
-/** An interval during which a node was under a fault or was the leader. */
+/** An interval during which a node was under a fault, was being repaired or was the leader. */
 export interface NodeSpan {
   readonly node: string;
   readonly state: NodeState;
@@ -13,7 +13,7 @@ export interface NodeSpan {
   readonly text: string;
   /** The short form of `text`, if it differs from `state`: `cannot receive` for a one-way partition. */
   readonly label?: string;
-  /** The fault's name in the history: `partition`, `figure-8`. Absent for a leader. */
+  /** The fault's name in the history: `partition`, `figure-8`. Absent for a leader and a repair. */
   readonly fault?: string;
 }
 

@@ -10,7 +10,7 @@ import type { RunFacts } from './run-facts.ts';
 
 export type { NodeSpan, NodeState };
 
-/** The fault and leadership intervals of all nodes, in time order. */
+/** The fault, repair and leadership intervals of all nodes, in time order. */
 export function nodeSpans(facts: RunFacts): NodeSpan[] {
   const affected = faultEpisodesOf(facts).flatMap((episode) => {
     const { state } = definitionOf(defined(episode.actions[0], 'an episode has an action').kind).wording;
@@ -32,7 +32,10 @@ export function nodeSpans(facts: RunFacts): NodeSpan[] {
   const leading = leaderships(facts).map(({ node, fromNs, toNs, term }): NodeSpan => {
     return { node, state: 'leader', fromNs, toNs, text: term === undefined ? 'leader' : `leader, term ${term}` };
   });
-  return [...affected, ...leading].sort((a, b) => a.fromNs - b.fromNs);
+  const repaired = (facts.repairs ?? []).flat().map(({ node, fromNs, toNs, succeeded }): NodeSpan => {
+    return { node, state: 'repair', fromNs, toNs, text: succeeded ? 'repair' : 'repair, without success' };
+  });
+  return [...affected, ...repaired, ...leading].sort((a, b) => a.fromNs - b.fromNs);
 }
 
 /** The times at which a node was seen to lead. Sightings are joined if they are close, and the node ran in between. */

@@ -34,6 +34,7 @@ export interface RunFacts {
   readonly processes?: Observations['processes'] | undefined;
   readonly repeatedRequests?: Observations['repeatedRequests'];
   readonly logs?: Observations['logs'];
+  readonly repairs?: Observations['repairs'];
   readonly explain?: Explainer | undefined;
   /** Known only to the process that performed the run. */
   readonly statements?: RecordedStatements | undefined;
@@ -46,7 +47,9 @@ export interface StoredRunInfo {
   readonly explain?: Explainer | undefined;
   readonly schedule: FaultSchedule | undefined;
   readonly observations?:
-    | Partial<Pick<Observations, 'statuses' | 'inspected' | 'crashes' | 'processes' | 'repeatedRequests' | 'logs'>>
+    | Partial<
+        Pick<Observations, 'statuses' | 'inspected' | 'crashes' | 'processes' | 'repeatedRequests' | 'logs' | 'repairs'>
+      >
     | undefined;
 }
 
@@ -71,6 +74,7 @@ export function factsOf(history: History, { run, schedule, observations, explain
     processes: observations?.processes,
     repeatedRequests: observations?.repeatedRequests,
     logs: observations?.logs,
+    repairs: observations?.repairs,
     explain,
   };
 }

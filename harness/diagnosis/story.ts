@@ -13,10 +13,11 @@ import { leaderLines } from './leader-lines.ts';
 import { logEventLines } from './log-event-lines.ts';
 import { withSameLine } from './nearby-faults.ts';
 import { momentOf, opAt } from './operation-index.ts';
+import { repairLines } from './repair-lines.ts';
 import { repeatLines } from './repeat-lines.ts';
 import type { RunFacts } from './run-facts.ts';
 
-/** Without the lines about leaders and log events. */
+/** Without the lines about leaders, log events and repairs. */
 const maxLines = 16;
 /** The story of a run that fits into this many lines has all of its operations. */
 const maxLinesOfWholeRun = 12;
@@ -74,7 +75,8 @@ export function storyOf({ failure, episodes, all }: StoryInput, history: History
     groups.pop();
     faults.splice(-group.length);
   }
-  const events = [...lines, ...linesOfFaults()].sort(byTime);
+  const shown = [...lines, ...linesOfFaults()].sort(byTime);
+  const events = [...shown, ...repairLines(shown[0]?.atNs ?? 0, shown.at(-1)?.atNs ?? 0, facts)].sort(byTime);
   // An assertion can fail before the cluster is ready.
   const fromNs = events[0]?.atNs ?? 0;
   const anchorsNs = [...cited.map(({ atNs }) => atNs), untilNs];

@@ -26,6 +26,7 @@ const table = {
   'unexplained-exit': { class: 'suspect' },
   'logged-panic': { class: 'suspect' },
   'not-ready': { class: 'suspect' },
+  'failed-repair': { class: 'suspect', followsOutage: true },
   'no-recovery': { class: 'suspect', followsOutage: true, isLasting: true },
   'no-convergence': { class: 'suspect', isLasting: true },
   outage: { class: 'suspect', followsOutage: true },

@@ -197,8 +197,10 @@ const incident = z.discriminatedUnion('kind', [
       'hidden-timeouts',
       // A node stayed unready after a full disk, until the harness restarted it.
       'needs-restart',
-      // See `RunningCluster.unfinishedStart`.
+      // See `RunningSteps.unfinished`.
       'unfinished-start',
+      // The system's `repair` kept failing on a node.
+      'failed-repair',
       // See `ClusterIncidents`.
       'outside-server',
       // The nodes have assertions whose output was not read.
@@ -260,6 +262,9 @@ const repeatedRequest = z.object({
   differs: z.object({ first: z.string(), again: z.string() }).optional(),
 });
 
+/** From the first attempt at a node's `repair` to the end of the last. */
+const nodeRepair = z.object({ node: z.string(), ...interval, succeeded: z.boolean() });
+
 /** By node, the indexes of invocations. */
 const operationsByNode = z.record(z.string(), list(z.number()));
 
@@ -279,6 +284,8 @@ const schema = z.object({
   /** How long after the load weak replicas agreed, if they had been seen to differ. */
   convergenceMs: z.number().optional(),
   minorityTest: minorityTest.optional(),
+  /** One list for each time that the system was repaired. */
+  repairs: list(list(nodeRepair)).optional(),
   crashes: list(crash),
   /** The verdict decides which of these are crashes too. */
   exitsUnderFaults: list(exitUnderFault),
@@ -316,6 +323,7 @@ export type HostSample = z.infer<typeof hostSample>;
 export type HostObservations = z.infer<typeof host>;
 export type Incident = z.infer<typeof incident>;
 export type MinorityTest = z.infer<typeof minorityTest>;
+export type NodeRepair = z.infer<typeof nodeRepair>;
 export type RunNote = Observations['notes'][number];
 export type NodeSighting = Observations['leaders'][number];
 

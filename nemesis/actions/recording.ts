@@ -68,6 +68,8 @@ export interface Recording {
   clusterOf(actor: Actor): Cluster;
   /** All actions so far, ordered by start time. Those still active end at the current time. */
   actions(): readonly Action[];
+  /** The number of actions so far, or undefined while one of them waits to be healed. */
+  healedCount(): number | undefined;
 }
 
 /** `nowMs` counts from the start of the fault phase. */
@@ -85,7 +87,7 @@ export function record(cluster: Cluster, nowMs: () => number): Recording {
     };
     return recordingCluster(cluster, (kind) => log.of(kind, originAt));
   }
-  return { cluster: clusterOf({}), clusterOf, actions: () => log.actions() };
+  return { cluster: clusterOf({}), clusterOf, actions: () => log.actions(), healedCount: () => log.healedCount() };
 }
 
 type Origin = Pick<Action, 'fault' | 'trigger' | 'step'>;
@@ -217,12 +219,22 @@ class ActionLog {
     return this.#actions.some((action) => action.untilMs === openEnded && predicate(action));
   }
 
+  healedCount(): number | undefined {
+    return this.#isActive(awaitsHealing) ? undefined : this.#actions.length;
+  }
+
   actions(): readonly Action[] {
     const untilMs = this.#nowMs();
     return mergeLinkActions(
       this.#actions.map((action) => (action.untilMs === openEnded ? { ...action, untilMs } : action)),
     );
   }
+}
+
+/** The others may last for the rest of a run, as an upgrade or the absence of a spare node does. */
+function awaitsHealing({ kind }: Action): boolean {
+  const { impairs = 'targets' } = definitionOf(kind);
+  return impairs === 'targets' || impairs === 'all nodes';
 }
 
 /** Merges link actions that differ only in their links. */

@@ -1,4 +1,4 @@
-/** The steps that form a cluster, and those that follow every start of a node. */
+/** The steps that form a cluster, that follow every start of a node, and that repair a node after faults. */
 
 import type { StartedNode } from './endpoint.ts';
 import type { Json } from './json.ts';
@@ -15,8 +15,12 @@ export interface StartSteps {
   /** Forms the cluster after the nodes have started and before it is ready. */
   bootstrap?(nodes: readonly StartedNode[], context: StepContext): Promise<void>;
   /** Runs after every start of a node. After its first start, it follows `bootstrap`. */
-  afterStart?(node: string, nodes: readonly StartedNode[], context: StepContext): Promise<void>;
+  afterStart?: NodeSteps;
+  /** Runs for each node once the faults are healed. */
+  repair?: NodeSteps;
 }
+
+export type NodeSteps = (node: string, nodes: readonly StartedNode[], context: StepContext) => Promise<void>;
 
 /** The values that the steps of a run have saved. A client process has its own system, which needs a copy. */
 export interface SavedSecrets {

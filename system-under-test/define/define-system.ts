@@ -76,6 +76,7 @@ const definitionFieldOf = (field: Field, added: readonly SystemFields[]): Field 
       'progress',
       'bootstrap',
       'afterStart',
+      'repair',
       'tls',
     ].includes(String(part)) ||
     (part === 'setup' && operation !== undefined)

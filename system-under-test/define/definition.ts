@@ -106,7 +106,7 @@ export type Bootstrap = (cluster: {
 }) => unknown;
 
 type Files = Readonly<Record<string, unknown>>;
-type AfterStart<Client> =
+type StepsForNode<Client> =
   | readonly (StartStep & { readonly for?: never })[]
   | ((target: ActionTarget<Client>, cluster: { readonly nodes: readonly StartedNode[] }) => unknown);
 
@@ -197,7 +197,9 @@ export interface RoleDefinition<Role extends string = string> {
   /** Forms a cluster of this role's nodes. */
   readonly bootstrap?: Bootstrap | readonly StartStep[];
   /** Runs after every start of one of this role's nodes. */
-  readonly afterStart?: AfterStart<unknown>;
+  readonly afterStart?: StepsForNode<unknown>;
+  /** Runs for each of this role's nodes once the faults are healed. */
+  readonly repair?: StepsForNode<unknown>;
 }
 
 /** A node and its address. */
@@ -342,7 +344,9 @@ interface SystemParts<Client, Role extends string> {
   /** Without `roles`: forms the cluster before its readiness is checked. */
   readonly bootstrap?: Bootstrap | readonly StartStep[];
   /** Without `roles`: runs after every start of a node, and is repeated until it succeeds. The first time, it follows `bootstrap`. */
-  readonly afterStart?: AfterStart<Client>;
+  readonly afterStart?: StepsForNode<Client>;
+  /** Without `roles`: runs for each node once the faults are healed, and is repeated until it succeeds. It must not harm a healthy node. */
+  readonly repair?: StepsForNode<Client>;
   /**
    * `generate` creates an authority and certificates for each run; with `'peers'`, only for the nodes. `names` are more
    * host names for them. Otherwise, the paths of the client's PEM files, relative to `directory`.

@@ -29,6 +29,7 @@ interface DeclaredRole {
   readonly status?: unknown;
   readonly bootstrap?: unknown;
   readonly afterStart?: unknown;
+  readonly repair?: unknown;
 }
 
 /** `field` is the path of the invalid field in the definition. */
@@ -43,7 +44,7 @@ export class RoleError extends TypeError {
 
 const maxNodes = 9;
 const withMock = ['mock', 'hosts', 'dependsOn'];
-const notWithOnce = ['address', 'count', 'peers', 'ready', 'status', 'bootstrap', 'afterStart'] as const;
+const notWithOnce = ['address', 'count', 'peers', 'ready', 'status', 'bootstrap', 'afterStart', 'repair'] as const;
 /** These have a meaning of their own after the name of a fault. `c1` is a client process. */
 const reservedNames = 'one minority majority leader all clients halves bridge delay hang reset c'.split(' ');
 

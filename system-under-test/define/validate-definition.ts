@@ -130,6 +130,7 @@ const optionalFields = {
   direct: true,
   user: true,
   afterStart: true,
+  repair: true,
   tls: true,
 } satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;
 
@@ -210,6 +211,7 @@ const notWithRoles = [
   'user',
   'bootstrap',
   'afterStart',
+  'repair',
   'external',
   'ssh',
   'probe',
@@ -250,9 +252,12 @@ function requireStart(name: string, role: ValidRole): void {
     throw invalid(second, "this field cannot be combined with 'start', which returns the command and its environment");
   if ((address ?? start ?? role.command) === undefined)
     throw new RoleError(['roles', name], "expected either 'command' or 'address' (or in TypeScript, 'start')");
-  const steps = (['bootstrap', 'afterStart'] as const).find((field) => typeof role[field] === 'object');
-  if (address !== undefined && (steps ?? role.afterStart) !== undefined)
-    throw invalid(steps ?? 'afterStart', "faultline does not start a role with an 'address'; remove one of the two");
+  const steps =
+    typeof role.bootstrap === 'object'
+      ? 'bootstrap'
+      : (['afterStart', 'repair'] as const).find((field) => role[field] !== undefined);
+  if (address !== undefined && steps !== undefined)
+    throw invalid(steps, "faultline does not start a role with an 'address'; remove one of the two");
   if (typeof ready === 'object' && ports === 0)
     throw invalid('ready', 'a node without a port cannot receive a request');
   if (typeof address === 'string' && !address.includes('{{')) parseEndpoint(address, name);

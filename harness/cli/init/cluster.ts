@@ -26,7 +26,7 @@ export const clusterOptions = (argv: Argv): Argv =>
     })
     .option('image', { type: 'string', describe: 'draft a cluster whose nodes are containers of this image' })
     .option('compose', { type: 'string', describe: 'draft a cluster with the roles and ports of this Compose file' })
-    .option('workload', { type: 'string', describe: 'draft a cluster for this workload; default: register' });
+    .option('workload', { type: 'string', describe: 'draft the operations of this workload; default: register' });
 
 type Proposal = ReturnType<typeof proposeCompose>;
 
@@ -41,9 +41,7 @@ export async function initCluster(args: Args, path: string): Promise<number> {
   const imageName = text(args, 'image');
   if (composeFile !== undefined && imageName !== undefined)
     throw new UsageError('--image does not apply with --compose: the Compose file names the images');
-  const chosen = workloadNamed(workload);
-  const used = [...chosen.operations, ...(chosen.occasional ?? [])];
-  const operations = operationNames({ ...chosen, operations: used }) as readonly OperationName[];
+  const operations = operationsOf(workload);
   const proposal = composeFile === undefined ? undefined : proposeCompose(composeFile);
   if (proposal?.roles.length === 0)
     throw new UsageError(`expected a service that keeps running in ${composeFile}, found none`);
@@ -70,6 +68,13 @@ export async function initCluster(args: Args, path: string): Promise<number> {
   ];
   process.stdout.write(printable(`${lines.join('\n')}\n`));
   return exitCodes.pass;
+}
+
+/** The operations to draft. @throws UsageError if there is no such workload */
+export function operationsOf(workload: string): readonly OperationName[] {
+  const chosen = workloadNamed(workload);
+  const used = [...chosen.operations, ...(chosen.occasional ?? [])];
+  return operationNames({ ...chosen, operations: used }) as readonly OperationName[];
 }
 
 const nameOf = (stem: string): string =>

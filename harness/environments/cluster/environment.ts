@@ -182,8 +182,8 @@ export interface RunningCluster {
   messages?(): { readonly counts: MessageCounts; readonly errors: readonly string[] };
   /** What the system's commands do not show about the programs that the nodes run. */
   programs?(): Programs;
-  /** Describes an `afterStart` that has not succeeded yet. */
-  unfinishedStart?(): string | undefined;
+  /** Present if the environment runs the steps of a system's definition. */
+  readonly steps?: RunningSteps;
   /** Remarks on what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
   /** Complete after `stop`. */
@@ -204,6 +204,15 @@ export interface RunningCluster {
   whySkipped?(fault: string): SkipReason | undefined;
   /** Stops everything that `start` created. Idempotent. Nothing is left behind once it resolves. */
   stop(): Promise<void>;
+}
+
+export interface RunningSteps {
+  /** Describes an `afterStart` that has not succeeded yet. */
+  readonly unfinished: string | undefined;
+  /** The nodes that have a `repair`. */
+  readonly repairable: readonly string[];
+  /** Makes one attempt. See `StepContext` for `completed`. */
+  repair(node: string, completed: Set<string>): Promise<void>;
 }
 
 export interface Traffic {

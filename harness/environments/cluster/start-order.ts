@@ -81,14 +81,14 @@ async function startTogether(options: StartOrderOptions, members: readonly Membe
   for (const node of needed) await untilNodeReady(options, node);
 }
 
-async function runSteps(options: StartOrderOptions, { nodes, bootstrap, afterStart }: Member): Promise<void> {
+async function runSteps(options: StartOrderOptions, { nodes, bootstrap, afterStart, repair }: Member): Promise<void> {
   const { steps, describe } = options;
   const completed = new Set<string>();
   if (bootstrap !== undefined)
     await retry(options, nodes, `the bootstrap of ${nodes.join(', ')} failed`, () =>
       steps.bootstrap((context) => bootstrap(nodes.map(describe), context), completed),
     );
-  if (afterStart === undefined) return;
+  if ((afterStart ?? repair) === undefined) return;
   steps.release(nodes.map(describe), options.plan.spares?.map(describe));
   for (const node of nodes)
     await retry(options, [node], `afterStart failed on ${node}`, async () => {

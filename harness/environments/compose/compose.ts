@@ -30,6 +30,7 @@ import type {
   Machine,
   Programs,
   RunningCluster,
+  RunningSteps,
 } from '../cluster/environment.ts';
 import type { NodeLog } from '../cluster/node-log.ts';
 import { startOrStop } from '../cluster/start-or-stop.ts';
@@ -235,8 +236,8 @@ class ComposeCluster implements RunningCluster {
     return connectToContainer(role, endpoint, this.#nodes.get(role.nodes[0]!).inspection.Config);
   }
 
-  unfinishedStart(): string | undefined {
-    return this.#control.steps.unfinished;
+  get steps(): RunningSteps {
+    return this.#control.steps;
   }
 
   notes(): readonly string[] {

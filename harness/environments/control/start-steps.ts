@@ -1,10 +1,16 @@
-/** Runs a system's `bootstrap`, and its `afterStart` whenever a node has started. */
+/** Runs a system's `bootstrap`, its `afterStart` whenever a node has started, and its `repair` on request. */
 import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
-import { type StartSteps, type StepContext, StepMistake } from '../../../system-under-test/contract/start-steps.ts';
+import {
+  type NodeSteps,
+  type StartSteps,
+  type StepContext,
+  StepMistake,
+} from '../../../system-under-test/contract/start-steps.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { roleOf, type StartedNode } from '../../../system-under-test/contract/topology.ts';
+import { defined } from '../../support/defined.ts';
 import { sleep } from '../../support/time.ts';
-import { defaultReadyTimeoutMs } from '../cluster/environment.ts';
+import { defaultReadyTimeoutMs, type RunningSteps } from '../cluster/environment.ts';
 import type { StepRunner } from '../cluster/start-order.ts';
 import { type CommandContext, withConnections } from './leader-commands.ts';
 
@@ -22,7 +28,7 @@ interface Pending {
   failure?: Error;
 }
 
-export class StartStepRunner implements StepRunner {
+export class StartStepRunner implements StepRunner, RunningSteps {
   readonly #context: StepRunnerContext;
   /** The nodes whose first start must wait for the bootstrap. */
   readonly #held = new Set<NodeName>();
@@ -44,6 +50,23 @@ export class StartStepRunner implements StepRunner {
     return withConnections(this.#context, (on) => steps({ on, completed }), timeoutMs);
   }
 
+  #attemptFor(node: NodeName, steps: NodeSteps, completed: Set<string>): Promise<void> {
+    return this.#attempt((context) => steps(node, this.#groups.get(node) ?? [], context), completed);
+  }
+
+  #stepsOf(node: NodeName): StartSteps {
+    const { system } = this.#context;
+    return roleOf(system.topology, node) ?? system;
+  }
+
+  get repairable(): NodeName[] {
+    return this.#context.nodes.filter((node) => this.#stepsOf(node).repair !== undefined);
+  }
+
+  repair(node: NodeName, completed: Set<string>): Promise<void> {
+    return this.#attemptFor(node, defined(this.#stepsOf(node).repair, 'the node is repairable'), completed);
+  }
+
   hold(nodes: readonly NodeName[]): void {
     for (const node of nodes) this.#held.add(node);
   }
@@ -59,8 +82,7 @@ export class StartStepRunner implements StepRunner {
 
   /** Does not wait, because a fault may block the steps. They are repeated until they succeed or the node exits. */
   started(node: NodeName): void {
-    const { system } = this.#context;
-    const { afterStart } = roleOf(system.topology, node) ?? system;
+    const { afterStart } = this.#stepsOf(node);
     if (afterStart === undefined || this.#held.has(node)) return;
     const pending = {};
     this.#pending.set(node, pending);
@@ -72,7 +94,6 @@ export class StartStepRunner implements StepRunner {
     return pending && (pending.failure ?? new Error('it did not return'));
   }
 
-  /** Describes an `afterStart` that has not succeeded yet. */
   get unfinished(): string | undefined {
     const [node] = this.#pending.keys();
     return node && `afterStart never succeeded after the last start of ${node}: ${this.failureOf(node)?.message}`;
@@ -87,14 +108,13 @@ export class StartStepRunner implements StepRunner {
     return ['bootstrap was not run, so the cluster was tested as it was found', ...unfinished];
   }
 
-  async #repeat(node: NodeName, afterStart: NonNullable<StartSteps['afterStart']>, pending: Pending): Promise<void> {
+  async #repeat(node: NodeName, afterStart: NodeSteps, pending: Pending): Promise<void> {
     const { time, state, stopped } = this.#context;
     const completed = new Set<string>();
     const isCurrent = (): boolean => this.#pending.get(node) === pending && !stopped.aborted;
     while (isCurrent()) {
       try {
-        if (state(node) !== 'gone')
-          await this.#attempt((context) => afterStart(node, this.#groups.get(node) ?? [], context), completed);
+        if (state(node) !== 'gone') await this.#attemptFor(node, afterStart, completed);
         if (isCurrent()) this.#pending.delete(node);
       } catch (error) {
         if (isCurrent()) pending.failure = error as Error;

@@ -19,6 +19,7 @@ import type {
   Machine,
   Programs,
   RunningCluster,
+  RunningSteps,
   StatusListener,
 } from '../cluster/environment.ts';
 import { type NodeLog, readLog } from '../cluster/node-log.ts';
@@ -330,8 +331,8 @@ export class DockerCluster implements RunningCluster {
     return this.#control.status(node, timeoutMs);
   }
 
-  unfinishedStart(): string | undefined {
-    return this.#control.steps.unfinished;
+  get steps(): RunningSteps {
+    return this.#control.steps;
   }
 
   notes(): readonly string[] {

@@ -29,7 +29,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import { sleep, type Time } from '../../support/time.ts';
-import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
+import type { ClusterPlan, Environment, RunningCluster, RunningSteps } from '../cluster/environment.ts';
 import { startOrStop } from '../cluster/start-or-stop.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { acceptsConnections } from '../processes/node-process.ts';
@@ -141,8 +141,8 @@ class ExternalCluster implements RunningCluster {
     return [];
   }
 
-  unfinishedStart(): string | undefined {
-    return this.#control.steps.unfinished;
+  get steps(): RunningSteps {
+    return this.#control.steps;
   }
 
   notes(): readonly string[] {

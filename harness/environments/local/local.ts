@@ -30,6 +30,7 @@ import type {
   Environment,
   Machine,
   RunningCluster,
+  RunningSteps,
   StatusListener,
   Traffic,
 } from '../cluster/environment.ts';
@@ -288,8 +289,8 @@ export class LocalCluster implements RunningCluster {
     return this.#parts.assertions.report;
   }
 
-  unfinishedStart(): string | undefined {
-    return this.#parts.control.steps.unfinished;
+  get steps(): RunningSteps {
+    return this.#parts.control.steps;
   }
 
   notes(): readonly string[] {

@@ -17,7 +17,7 @@ import { files } from '../../store/names.ts';
 import { defined } from '../../support/defined.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
-import type { ClusterPlan, Crash, Environment, RunningCluster } from '../cluster/environment.ts';
+import type { ClusterPlan, Crash, Environment, RunningCluster, RunningSteps } from '../cluster/environment.ts';
 import { outputPathOf } from '../cluster/log-capture.ts';
 import { gapMarker, logLimit } from '../cluster/log-limit.ts';
 import type { FollowLog } from '../cluster/log-watch.ts';
@@ -219,8 +219,8 @@ class SshCluster implements RunningCluster {
     return this.#clients.client(worker);
   }
 
-  unfinishedStart(): string | undefined {
-    return this.#control.steps.unfinished;
+  get steps(): RunningSteps {
+    return this.#control.steps;
   }
 
   notes(): readonly string[] {

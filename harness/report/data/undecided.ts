@@ -72,6 +72,8 @@ const outageAdvice = (availability: Availability | undefined): string =>
 function adviceFor({ kind, cause, doubt, timedOut }: CoverageCheck, availability: Availability | undefined): string {
   if (doubt === 'needs-restart')
     return "See the node's log. If it is meant to wait for an operator, add 'allowDoubts: [needs-restart]' to the system.";
+  if (doubt === 'failed-repair')
+    return "Correct the system's 'repair', or see the node's log. If that response is normal, accept it with 'succeeds'.";
   if (doubt === 'no-convergence') return 'The node logs may show why the replicas stopped exchanging these keys.';
   if (doubt === 'outside-server')
     return "Start that server as a node or a role. If faults need not reach it, add 'allowDoubts: [outside-server]' to the system.";

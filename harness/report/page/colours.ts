@@ -18,7 +18,18 @@ export interface Colours {
 }
 
 /** The node states. Each has a colour of the same name in the style sheet. */
-const states = ['killed', 'paused', 'cut off', 'slow links', 'wrong clock', 'bad disk', 'slow', 'upgraded', 'removed'];
+const states = [
+  'killed',
+  'paused',
+  'cut off',
+  'slow links',
+  'wrong clock',
+  'bad disk',
+  'slow',
+  'upgraded',
+  'removed',
+  'repair',
+];
 
 /** Returns the current colours, and rerenders when the user switches between light and dark mode. */
 export function useColours(): Colours {

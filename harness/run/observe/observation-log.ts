@@ -2,6 +2,7 @@ import {
   type Incident,
   incidentIn,
   type MinorityTest,
+  type NodeRepair,
   type ProcessEvent,
   type RunNote,
 } from '../../store/observations.ts';
@@ -16,6 +17,7 @@ export class ObservationLog {
   /** See `Observations.inspected`. */
   inspected: StatusLog | undefined;
   readonly processes: ProcessEvent[];
+  readonly repairs: NodeRepair[][];
   incidents: Incident[] = [];
   readonly notes: RunNote[] = [];
   /** Only in real time. */
@@ -29,6 +31,7 @@ export class ObservationLog {
   constructor(main?: ObservationLog) {
     this.statusLog = main?.statusLog ?? new StatusLog();
     this.processes = main?.processes ?? [];
+    this.repairs = main?.repairs ?? [];
   }
 
   /** Does nothing if `what` is undefined. */

@@ -67,9 +67,9 @@ async function untilStartsFinish(state: RunState): Promise<void> {
   const { running } = state;
   const { environment, plan, signal } = state.options;
   const endNs = state.nowNs + readyTimeoutMs(plan.system, plan.environment) * nsPerMs;
-  while (running.unfinishedStart?.() !== undefined && state.nowNs < endNs && !state.endsEarly)
+  while (running.steps?.unfinished !== undefined && state.nowNs < endNs && !state.endsEarly)
     await sleep(environment.time, pollMs, signal);
-  const what = state.endsEarly ? undefined : running.unfinishedStart?.();
+  const what = state.endsEarly ? undefined : running.steps?.unfinished;
   state.observations.report(
     'unfinished-start',
     what && `${what} (if that response is normal, accept it with 'succeeds')`,

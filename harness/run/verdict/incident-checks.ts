@@ -16,6 +16,8 @@ function conditionOf(incident: Incident): Omit<CoverageCheck, 'ok' | 'what'> | u
       return { ...condition('recovered'), name: 'recovered by itself', doubt: 'needs-restart' };
     case 'unfinished-start':
       return { ...condition('recovered'), name: 'afterStart succeeded' };
+    case 'failed-repair':
+      return { ...condition('recovered'), name: 'repair succeeded', doubt: 'failed-repair' };
     case 'final-stall':
       return { ...condition('recovered'), name: 'final operations without a stall', doubt: 'outage' };
     case 'unconverged':

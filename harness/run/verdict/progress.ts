@@ -157,7 +157,7 @@ function afterFaults(recordedRun: RecordedRun): Suspicion[] {
   const { progress } = observations.guarantees;
   if (run.crash?.failure !== undefined && observations.crashes.length === 0)
     return [{ failure: { problem: 'no recovery', why: run.crash.failure.why } }];
-  if (progress === undefined || incidentIn(observations, 'stopped-early')) return [];
+  if (progress === undefined || incidentIn(observations, 'stopped-early', 'failed-repair')) return [];
   // A cluster that never started is more likely misconfigured than buggy.
   if (progress.isDeclared && (incidentIn(observations, 'not-ready') ?? infrastructureErrorIn(observations))) return [];
   const slow = slowRecovery(recordedRun);
@@ -259,8 +259,9 @@ function measure(recordedRun: RecordedRun, facts: RunFacts, windows: readonly Fa
     ...(convergenceMs !== undefined && { convergenceMs }),
     ...(leaders.length > 0 && { leaderChanges: leaderChangesIn(leaders).length }),
   };
-  // After a failed healing or a failure of the environment, the state of the nodes is unknown.
-  const isBroken = (infrastructureErrorIn(observations) ?? incidentIn(observations, 'heal-failed')) !== undefined;
+  // After a failed healing or repair, or a failure of the environment, the state of the nodes is unknown.
+  const isBroken =
+    (infrastructureErrorIn(observations) ?? incidentIn(observations, 'heal-failed', 'failed-repair')) !== undefined;
   if (isBroken) return { availability };
   const failing = failingRequests(recordedRun, attempts, periods, isRecovered);
   if (bound === undefined) return { availability, failing, stillFailing };

@@ -169,9 +169,12 @@ function nodeCheckers(
   ];
 }
 
+const repairedNote = "the system was repaired by its 'repair' step, so this does not show that it recovers by itself";
+
 function notesOf({ run, observations, workload }: RecordedRun, { verdict }: VerdictRecord): string[] {
   const { notes, incidents, statuses } = observations;
   return [
+    ...(verdict === 'pass' && observations.repairs !== undefined ? [repairedNote] : []),
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
     ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
     ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),

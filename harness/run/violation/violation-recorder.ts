@@ -84,7 +84,7 @@ export class ViolationRecorder extends StartLog implements Disposable {
     const omitted = this.setUp.length - maxSetUpRequests;
     return [
       generatedTls && 'The certificates and keys were generated for this run, and are not shown.',
-      savedSecrets && "The steps bootstrap and afterStart of the system's definition also ran, and are not shown.",
+      savedSecrets && "The steps of the system's definition (bootstrap, afterStart or repair) are not shown.",
       unmanaged.length > 0 && `faultline did not start ${unmanaged.join(', ')}.`,
       omitted > 0 && `The setup sent ${omitted} more requests than are shown.`,
     ].filter((note) => typeof note === 'string');

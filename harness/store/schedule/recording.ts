@@ -80,6 +80,11 @@ export class ScheduleRecording {
     return this.#withLeaders(this.#actions.cluster);
   }
 
+  /** See `Recording.healedCount`. */
+  get healedCount(): number | undefined {
+    return this.#actions.healedCount();
+  }
+
   recorderOf(fault: string): FaultRecorder {
     const clusterOf = (actor: Actor): Cluster => this.#withLeaders(this.#actions.clusterOf({ fault, ...actor }));
     return {

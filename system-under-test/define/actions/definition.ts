@@ -60,7 +60,7 @@ export type ActionDefinition<Client = unknown, Subject = unknown> =
   | ((target: ActionTarget<Client>, subject: Subject) => unknown);
 
 /**
- * A step of `bootstrap` or `afterStart`: an HTTP request or a command, as in a system file.
+ * A step of `bootstrap`, `afterStart` or `repair`: an HTTP request or a command, as in a system file.
  *
  * @example
  * import type { StartStep } from 'faultline';

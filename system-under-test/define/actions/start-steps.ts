@@ -1,7 +1,7 @@
-/** Compiles `bootstrap` and `afterStart`, each of which is a list of steps or a function. */
+/** Compiles `bootstrap`, `afterStart` and `repair`, each of which is a list of steps or a function. */
 
 import type { Json } from '../../contract/json.ts';
-import { type StartSteps, type StepContext, StepMistake } from '../../contract/start-steps.ts';
+import { type NodeSteps, type StartSteps, type StepContext, StepMistake } from '../../contract/start-steps.ts';
 import type { StartedNode } from '../../contract/topology.ts';
 import { type Compiler, namesInTemplates, responseVariables } from '../compiler.ts';
 import type { Bootstrap } from '../definition.ts';
@@ -32,10 +32,13 @@ export const savedSecretNames = (definition: Definition): string[] =>
   ownersOf(definition, Object.keys(definition.roles ?? {})).flatMap(({ given }) => [
     ...secretsOf(given.bootstrap),
     ...secretsOf(given.afterStart),
+    ...secretsOf(given.repair),
   ]);
 
 export const hasStartSteps = (definition: Definition): boolean =>
-  ownersOf(definition, Object.keys(definition.roles ?? {})).some(({ given }) => given.bootstrap ?? given.afterStart);
+  ownersOf(definition, Object.keys(definition.roles ?? {})).some(
+    ({ given }) => given.bootstrap ?? given.afterStart ?? given.repair,
+  );
 
 const defaultTimeoutMs = 15_000;
 
@@ -94,28 +97,28 @@ export function compileStartSteps(
     });
   }
 
-  function afterStartOf({ role, given: { afterStart } }: Owner): (setting: StepSetting) => StartSteps {
-    if (afterStart === undefined) return () => ({});
-    const field = fieldOf(role, 'afterStart');
-    if (typeof afterStart === 'function') {
-      const perform = compileAction(field, afterStart, scopeFor(role));
-      return (setting) => ({
-        afterStart: async (node, nodes, { on }) => void (await perform(on(node), { nodes }, setting)),
-      });
+  function nodeStepsOf({ role, given }: Owner, name: 'afterStart' | 'repair'): (setting: StepSetting) => StartSteps {
+    const declared = given[name];
+    if (declared === undefined) return () => ({});
+    const field = fieldOf(role, name);
+    const named = (steps: NodeSteps): StartSteps => ({ [name]: steps });
+    if (typeof declared === 'function') {
+      const perform = compileAction(field, declared, scopeFor(role));
+      return (setting) => named(async (node, nodes, { on }) => void (await perform(on(node), { nodes }, setting)));
     }
-    const steps = compileList(field, afterStart, role);
-    return (setting) => ({
-      async afterStart(node, nodes, context) {
+    const steps = compileList(field, declared, role);
+    return (setting) =>
+      named(async (node, nodes, context) => {
         for (const step of steps) await step.run(node, nodes, context, setting);
-      },
-    });
+      });
   }
 
   return new Map(
     ownersOf(definition, roles).map((owner) => {
       const bootstrap = bootstrapOf(owner);
-      const afterStart = afterStartOf(owner);
-      return [owner.role, (setting) => ({ ...bootstrap(setting), ...afterStart(setting) })];
+      const afterStart = nodeStepsOf(owner, 'afterStart');
+      const repair = nodeStepsOf(owner, 'repair');
+      return [owner.role, (setting) => ({ ...bootstrap(setting), ...afterStart(setting), ...repair(setting) })];
     }),
   );
 }

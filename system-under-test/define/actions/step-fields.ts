@@ -1,4 +1,4 @@
-/** The schemas of `bootstrap` and `afterStart`. */
+/** The schemas of `bootstrap`, `afterStart` and `repair`. */
 import { z } from 'zod';
 import { expression } from '../common-fields.ts';
 import type { Bootstrap } from '../definition.ts';
@@ -31,19 +31,28 @@ const bootstrap = z
     'requests or commands that form the cluster once its nodes have started; each is repeated until it succeeds',
   );
 
-const afterStart = z
-  .array(fields(savingFields).superRefine(requireRequestOrCommand))
-  .describe(
-    'requests or commands that run after every start of a node, such as an unseal; the first time, after bootstrap',
-  );
+const nodeSteps = z.array(fields(savingFields).superRefine(requireRequestOrCommand));
+
+const afterStart = nodeSteps.describe(
+  'requests or commands that run after every start of a node, such as an unseal; the first time, after bootstrap',
+);
+
+const repair = nodeSteps.describe(
+  'requests or commands that run for each node once the faults are healed, such as a rejoin; they must not harm a healthy node',
+);
 
 const code = <Call>() => z.custom<Call>((given) => typeof given === 'function');
 
-export const startStepFields = { bootstrap: bootstrap.optional(), afterStart: afterStart.optional() };
+export const startStepFields = {
+  bootstrap: bootstrap.optional(),
+  afterStart: afterStart.optional(),
+  repair: repair.optional(),
+};
 
 export const startStepFieldsWithFunctions = {
   bootstrap: z.union([bootstrap, code<Bootstrap>()]).optional(),
   afterStart: z.union([afterStart, code<ActionFunction>()]).optional(),
+  repair: z.union([repair, code<ActionFunction>()]).optional(),
 };
 
 export type BootstrapStep = z.output<typeof bootstrapStep>;

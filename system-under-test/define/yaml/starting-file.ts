@@ -27,12 +27,17 @@ status:
 ${'compose' in nodes ? ownCertificates : generatedCertificates}
 # bootstrap: [{ method: POST, path: /init, secrets: { token: body.token } }] # forms the cluster, once
 # afterStart: [{ method: POST, path: /unseal }] # runs after every start of a node
+# repair: [{ method: POST, path: /rejoin }] # what an operator does for each node once the faults are healed
 # headers: { authorization: 'Bearer {{secrets.token}}' }
 # progress: { within: 10s } # a longer outage of the healthy nodes is a violation
 # logErrors: ['panic: '] # so is a line of a node's log that matches
 # requestIds: { operations: [], rememberedFor: 10m } # list the operations that pass {{requestId}}; they are sent again
 
-operations:
+${operationsSection(operations)}`;
+}
+
+/** A placeholder request for each operation, and the rules for all responses. */
+export const operationsSection = (operations: readonly OperationName[]): string => `operations:
 ${operations.map(section).join('\n')}
 # For all operations: which responses mean that an operation did not happen and never will. If in doubt, omit them: a
 # response that matches no rule is unknown, which is always safe. A timeout is never a failure.
@@ -40,7 +45,6 @@ answers:
   - when: status in [400, 404]
     failed: body
 `;
-}
 
 const draftedSection = (nodes: Record<'compose', readonly string[]> | Record<'image', readonly string[]>): string =>
   ('compose' in nodes ? ['compose:', ...nodes.compose] : ['start:', ...nodes.image]).join('\n  ');

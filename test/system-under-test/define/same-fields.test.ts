@@ -53,10 +53,10 @@ expectTypeOf<Keys<NonNullable<Declared['tls']>>>().toEqualTypeOf<keyof NonNullab
 expectTypeOf<Keys<StartStep>>().toEqualTypeOf<keyof BootstrapStep>();
 expectTypeOf<keyof RoleDefinition>().toEqualTypeOf<keyof NonNullable<SystemFile['roles']>[string] | 'start'>();
 
-const described = ({ processes, generatedTls, bootstrap, afterStart }: System) => ({
+const described = ({ processes, generatedTls, bootstrap, afterStart, repair }: System) => ({
   ...processes,
   generatedTls,
-  steps: [typeof bootstrap, typeof afterStart],
+  steps: [typeof bootstrap, typeof afterStart, typeof repair],
   command: undefined,
   npmPackage: undefined,
 });
@@ -85,6 +85,7 @@ test('the same fields give the same system', () => {
     tls: { generate: 'peers', names: ['a.test'] },
     bootstrap: [{ path: '/init' }],
     afterStart: [{ command: ['unseal'] }],
+    repair: [{ command: ['rejoin'] }],
   };
   const yaml = bound(JSON.stringify({ name: 'it', summary: '', ...fields }));
   expect(described(inTypeScript(fields))).toEqual(described(yaml));
@@ -104,6 +105,7 @@ test.each([
   ['user', { start, user: { name: 'admin' } }],
   ['direct', { ...withRoles, direct: true }],
   ['afterStart', { ...withRoles, afterStart: () => true }],
+  ['repair', { ...withRoles, repair: () => true }],
 ])('a TypeScript definition with an unusable %s is refused', (field, fields) => {
   expect(() => inTypeScript(fields)).toThrow(`defineSystem, 'it': ${field}`);
 });

@@ -16,6 +16,7 @@ import type {
   Crash,
   Programs,
   RunningCluster,
+  RunningSteps,
   Traffic,
 } from '../../../environments/cluster/environment.ts';
 import { LogScanner } from '../../../environments/cluster/log-errors.ts';
@@ -217,8 +218,8 @@ export class ProgramCluster implements RunningCluster {
     return { 'unrecorded-call': this.#mocks.map((mock) => mock.unrecordedCall()).find(Boolean) };
   }
 
-  unfinishedStart(): string | undefined {
-    return this.#control.steps.unfinished;
+  get steps(): RunningSteps {
+    return this.#control.steps;
   }
 
   notes(): readonly string[] {

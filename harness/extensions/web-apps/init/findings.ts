@@ -1,5 +1,6 @@
 /** What the inspection of a project finds, and what the system file is written from. */
 import type { Json } from '../../../../system-under-test/contract/json.ts';
+import type { OperationName } from '../../../../system-under-test/define/operation-forms.ts';
 
 export { placeholder } from '../../../../system-under-test/define/defined-processes.ts';
 
@@ -74,6 +75,8 @@ export interface Findings {
   readonly migrate: Program | undefined;
   readonly app: Program | undefined;
   readonly workers: readonly Program[];
+  /** Those of a built-in workload. They take the place of requests and invariants. */
+  readonly operations: readonly OperationName[] | undefined;
   readonly requests: Readonly<Record<string, Request>>;
   readonly tables: readonly Table[];
   readonly build: string | undefined;

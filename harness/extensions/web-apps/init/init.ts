@@ -25,12 +25,20 @@ export const drafter: ProjectDrafter = {
       describe: "start the drafted application once, under the guard; --no-trial runs none of the project's code",
     },
   },
-  async draft(args, path) {
-    warnIgnored(args, ['config'], 'the draft of an application uses nothing from a config file');
+  async draft(args, path, operations) {
     const directory = dirname(path);
     const openApi = text(args, 'openapi');
     if (openApi === '') throw new UsageError('--openapi: expected the path of a file, such as openapi.yaml');
-    const findings = await inspect({ directory, openApi: openApi && relative(directory, openApi), shell: process.env });
+    const findings = await inspect({
+      directory,
+      openApi: openApi && relative(directory, openApi),
+      operations,
+      shell: process.env,
+    });
+    if (operations === undefined)
+      warnIgnored(args, ['config'], 'the draft of an application uses nothing from a config file');
+    else if (findings.app === undefined || findings.services.length === 0) return undefined;
+    else warnIgnored(args, ['openapi'], "the draft has the workload's operations instead of requests");
     const obstacle = await guardObstacle();
     if (obstacle !== undefined)
       findings.notes.hazards.push(
@@ -69,16 +77,19 @@ function guesses({ notes }: Findings): string[] {
   ];
 }
 
-function nextSteps({ build, test = 'YOUR TEST COMMAND' }: Findings, path: string): string[] {
+function nextSteps({ build, operations, test = 'YOUR TEST COMMAND' }: Findings, path: string): string[] {
   const command = (...words: string[]): string => `  npx faultline ${shellCommand(words)}`;
   const enter = shellCommand(['cd', dirname(path)]);
+  const system = naming(path, '--system');
+  const forRequests = [
+    'To find races, record the API tests:',
+    command('race', ...system, '--record', test),
+    'To inject faults, complete the requests and at least one invariant:',
+    command('run', ...system, '--nemesis', 'kill:app'),
+  ];
+  const forWorkload = ['To inject faults, fill in the request of each operation:', command('campaign', ...system)];
   return [
-    ...section('Once the application starts:', [
-      'To find races, record the API tests:',
-      command('race', ...naming(path, '--system'), '--record', test),
-      'To inject faults, complete the requests and at least one invariant:',
-      command('run', ...naming(path, '--system'), '--nemesis', 'kill:app'),
-    ]),
+    ...section('Once the application starts:', operations === undefined ? forRequests : forWorkload),
     `Wrote ${path}. Review it. Then start the application, and list what is left to fill in:`,
     ...(build === undefined ? [] : [dirname(path) === '.' ? `  ${build}` : `  (${enter} && ${build})`]),
     command('system', 'check', ...naming(path)),

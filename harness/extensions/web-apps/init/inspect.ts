@@ -25,11 +25,12 @@ export interface Inspection {
   readonly directory: string;
   /** Relative to the directory. */
   readonly openApi?: string | undefined;
+  readonly operations?: Findings['operations'];
   readonly shell: Readonly<Record<string, string | undefined>>;
 }
 
 /** @throws UsageError if package.json or the given API description is invalid */
-export async function inspect({ directory, openApi, shell }: Inspection): Promise<Findings> {
+export async function inspect({ directory, openApi, operations, shell }: Inspection): Promise<Findings> {
   const project = new Project(directory);
   const { missing } = project.notes;
   // The package.json of such a project only builds its assets.
@@ -85,18 +86,8 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
   for (const [role, program] of named)
     if (program) project.guess(`${role}: ${program.command.join(' ')}`, program.from);
 
-  const requests = await apiRequests(project, openApi);
-  if (Object.keys(requests).length === 0) missing.push('an OpenAPI description with operations (see --openapi)');
-  const tables = tool?.tables?.length ? tool.tables : sqlTables(project);
-  if (tables.length === 0 && hasSql) missing.push('the names of tables');
-  for (const [from, some] of [...Map.groupBy(tables, (table) => table.from)].slice(0, 5))
-    project.guess(
-      `tables: ${some
-        .slice(0, 8)
-        .map(({ name }) => name)
-        .join(', ')}`,
-      from,
-    );
+  const requests = operations === undefined ? await findRequests(project, openApi) : {};
+  const tables = operations === undefined ? findTables(project, tool, hasSql) : [];
   return {
     name: string(node?.content.name) ?? basename(resolve(directory)),
     test: testCommand(project, mapping(node?.content.scripts), node?.dependencies),
@@ -107,9 +98,27 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
     migrate,
     app,
     workers,
+    operations,
     requests,
     tables,
     build,
     notes: project.notes,
   };
+}
+
+async function findRequests(project: Project, openApi: string | undefined): Promise<Findings['requests']> {
+  const requests = await apiRequests(project, openApi);
+  if (Object.keys(requests).length === 0)
+    project.notes.missing.push('an OpenAPI description with operations (see --openapi)');
+  return requests;
+}
+
+function findTables(project: Project, tool: Stack | undefined, hasSql: boolean): Findings['tables'] {
+  const tables = tool?.tables?.length ? tool.tables : sqlTables(project);
+  if (tables.length === 0 && hasSql) project.notes.missing.push('the names of tables');
+  for (const [from, some] of [...Map.groupBy(tables, (table) => table.from)].slice(0, 5)) {
+    const names = some.slice(0, 8).map(({ name }) => name);
+    project.guess(`tables: ${names.join(', ')}`, from);
+  }
+  return tables;
 }

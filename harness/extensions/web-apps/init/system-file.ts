@@ -1,5 +1,7 @@
 /** Renders findings as a commented system file. */
 import type { Json } from '../../../../system-under-test/contract/json.ts';
+import type { OperationName } from '../../../../system-under-test/define/operation-forms.ts';
+import { operationsSection } from '../../../../system-under-test/define/yaml/starting-file.ts';
 import { type Findings, isSql, type Program, placeholder } from './findings.ts';
 import { comment, flow } from './yaml-text.ts';
 
@@ -20,9 +22,7 @@ export function systemFile(findings: Findings): string {
     ...indented(roles(findings)),
     'clientsUse: app',
     '',
-    ...requests(findings),
-    '',
-    ...invariants(findings),
+    ...(findings.operations ? workload(findings.operations) : [...requests(findings), '', ...invariants(findings)]),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -85,6 +85,14 @@ function command(program: Program | undefined, isUnsafe: boolean): string {
   if (!isUnsafe) return `command: ${flow(program.command)}`;
   return `command: [${placeholder}] ${comment(`after you resolve UNSAFE above: ${flow(program.command)}`)}`;
 }
+
+const workload = (operations: readonly OperationName[]): string[] => [
+  '# Optional: a request that shows whether a node is ready for clients.',
+  '# status: { request: { path: /health } }',
+  '',
+  '# Replace each request with the real one. Text in {{ }} and the values of when, ok and failed are JSONata.',
+  operationsSection(operations).trimEnd(),
+];
 
 function requests(findings: Findings): string[] {
   const found = Object.entries(findings.requests).flatMap(([name, request]) => {

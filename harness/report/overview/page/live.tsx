@@ -32,6 +32,7 @@ const phases: Readonly<Record<string, string>> = {
   ready: 'waiting for the cluster',
   load: 'running the workload',
   progress: 'testing progress with a majority',
+  repair: 'repairing the nodes',
   recover: 'waiting for recovery',
   final: 'final operations',
   stop: 'checking',

@@ -19,5 +19,6 @@ test('the optional fields of a starter file are valid once they are uncommented'
     logPatterns: { errors: ['panic: '] },
     bootstrap: expect.any(Function),
     afterStart: expect.any(Function),
+    repair: expect.any(Function),
   });
 });

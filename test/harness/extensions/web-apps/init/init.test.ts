@@ -2,8 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadInit } from '../../../../../harness/cli/init/init.ts';
+import { systemNamed } from '../../../../../harness/config/systems.ts';
 import { faultline } from '../../../../support/command-line.ts';
-import { initialized, knexProject, projectWith } from './projects.ts';
+import { initialized, knexProject, packageJson, projectWith } from './projects.ts';
 
 const init = await loadInit();
 
@@ -19,6 +20,41 @@ test('init prints its guesses and the next command, and overwrites nothing', asy
   const written = readFileSync(path, 'utf8');
   await expect(init.run({ path })).rejects.toThrow('the file already exists');
   expect(readFileSync(path, 'utf8')).toBe(written);
+});
+
+const redisProject = {
+  ...packageJson({ dependencies: { ioredis: '*' } }),
+  'server.js': 'serve(process.env.PORT, new Redis(process.env.REDIS_URL));',
+};
+
+test.each([
+  ['redis', redisProject, ['redis', 'app'], 'REDIS_URL'],
+  ['postgres', knexProject(), ['db', 'app'], 'DATABASE_URL'],
+])("a service on %s gets its roles and the workload's operations", async (_, files, roles, variable) => {
+  const path = join(projectWith(files), 'locks.yaml');
+  const { code, stdout } = await faultline('init', path, '--workload', 'unfenced-lock', '--no-trial');
+  expect(code).toBe(0);
+  expect(stdout).toContain(`npx faultline campaign --system ${path}`);
+  expect(stdout).not.toMatch(/OpenAPI|invariant/);
+  const { topology, operations } = systemNamed(path);
+  expect(topology?.roles.map(({ name }) => name)).toEqual(roles);
+  expect(Object.keys(operations)).toEqual(expect.arrayContaining(['lease-acquire', 'lease-renew', 'lease-release']));
+  const written = readFileSync(path, 'utf8');
+  expect(written).toContain('command: [npm, start]');
+  expect(written).toContain(`${variable}: '{{urls.${roles[0]}}}'`);
+  expect(written).not.toMatch(/requests:|invariants:/);
+});
+
+test.each([
+  ['no database', packageJson(), []],
+  ['no start command', { 'compose.yaml': 'services: {a: {image: redis}}' }, []],
+  ['a given command', redisProject, ['--command', './server']],
+])('with %s, a workload gets the draft of a cluster', async (_, files, flags) => {
+  const path = join(projectWith(files), 'sets.yaml');
+  await faultline('init', path, '--workload', 'set', ...flags);
+  const { topology, operations } = systemNamed(path);
+  expect(topology).toBeUndefined();
+  expect(Object.keys(operations)).toEqual(['set-add', 'set-read']);
 });
 
 test('init writes nothing if package.json or the named description is invalid', async () => {
