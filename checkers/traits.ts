@@ -2,6 +2,15 @@
 export interface Traits {
   /** One line for `faultline list models`. */
   readonly summary?: string;
+  /**
+   * What a pass shows, as a user would say it, in at most 33 characters: `a lock has one holder`. A campaign has one line
+   * for all checkers with the same words. Default: one promise for each of the `violations`, such as `no lost write`.
+   */
+  readonly promise?: string;
+  /** The kinds of violation that break another promise, by their names in the finding's `details.violations`. */
+  readonly promiseByKind?: Readonly<Record<string, string>>;
+  /** It never reports a violation, so its pass shows no promise. */
+  readonly onlyNotes?: true;
   /** No later event can undo a violation, whatever the checker's options, so a run may stop at the first one. */
   readonly prefixClosed?: true;
   /** The property holds for a history if and only if it holds for each of its keys. */

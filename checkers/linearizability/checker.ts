@@ -50,13 +50,21 @@ export function linearizable(
   return {
     name: `linearizable ${model.name}`,
     asks: { model, ...options },
-    traits: { prefixClosed: true, ...(model.partition === 'key' && { perKey: true }) },
+    traits: { promise: promiseOf(model), prefixClosed: true, ...(model.partition === 'key' && { perKey: true }) },
     check(history, { timeMs, memoryBytes, now, affectedMax }) {
       const limits = { timeLimitMs: timeMs, memoryLimitBytes: memoryBytes, now, ...(affectedMax && { affectedMax }) };
       const { verdict, perKey, stats, affected } = checkLinearizability(model, history, { ...options, ...limits });
       return { checker: this.name, verdict, details: { ...stats, ...keyDetails(perKey, affected) } };
     },
   };
+}
+
+/** What the linearizability of a model means to a user. */
+function promiseOf(model: AnyModel): string {
+  const isOneOf = (...names: string[]): boolean => names.some((name) => models.get(name) === model);
+  if (isOneOf('register', 'cas-register', 'write-once', 'kv', 'counter', 'set')) return 'reads see the latest write';
+  if (isOneOf('mutex', 'owner-mutex', 'fenced-mutex')) return 'a lock has one holder';
+  return isOneOf('multi-register') ? 'isolation is strict-serializable' : `${model.name} is linearizable`;
 }
 
 /** Per-key details for a finding: which procedures decided the keys, and why some did not pass. */

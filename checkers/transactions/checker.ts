@@ -44,6 +44,7 @@ export function isolated(
   // `checkTransactions` skips other operations itself, by the keys inside transactions.
   const spec: PropertySpec = {
     name: model,
+    promise: `isolation is ${isolation}`,
     writes: ['txn', 'write'],
     reads: ['read'],
     others: 'ignored',

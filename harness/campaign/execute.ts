@@ -22,6 +22,7 @@ import { maxRunsAt, type Pace } from './pace/pace.ts';
 import type { PlannedCampaign, PlannedRun } from './plan.ts';
 import { defaultBudgetMs, maxBudgetMs } from './planning/budget.ts';
 import { isRun, type JobPlan } from './planning/job-plan.ts';
+import { promisedInPlans } from './planning/promised.ts';
 import { withoutBlindFaults } from './planning/scope.ts';
 import { TimedRuns } from './planning/timed-runs.ts';
 import { campaignRun, companionEntries, prunedIfPass } from './record/entry.ts';
@@ -29,7 +30,7 @@ import type { CampaignScope } from './record/record.ts';
 import { CampaignRecordWriter } from './record/record-writer.ts';
 import type { Checkpoint } from './resume/checkpoint.ts';
 import type { CampaignSettings } from './settings.ts';
-import { byReason, describeUntested } from './summary/untested.ts';
+import { byReason, describeOmission } from './summary/left-out.ts';
 
 /** How many runs this machine takes at once. */
 interface Room {
@@ -145,7 +146,7 @@ export class Execution implements AsyncDisposable {
       const narrowed = withoutBlindFaults(scope, blind);
       this.#writer.update({ scope: narrowed });
       for (const one of byReason(narrowed.blind ?? []))
-        terminal.warn(oneLine(`left untested: ${describeUntested(one)}`));
+        terminal.warn(oneLine(`left untested: ${describeOmission(one)}`));
     }
     this.#pace = pace;
     this.#planned = this.#planned.atPace(pace);
@@ -220,11 +221,13 @@ export class Execution implements AsyncDisposable {
   async #beginRecord(): Promise<void> {
     const { store, duration, tolerance } = this.#settings;
     const { choices, startedAt } = this.#checkpoint;
-    const { command, planned, sharding, scope } = this.#planned;
+    const { command, planned, sharding, scope, runs } = this.#planned;
+    const plans = runs.map(({ plan }) => plan).filter(isRun);
     const start = {
       startedAt,
       command: duration === undefined ? command : [...command, '--for', duration.text],
       ...(scope && { scope }),
+      promised: promisedInPlans(plans, Object.keys(scope?.allowed ?? {})),
       ...tolerance,
       ...(this.#timed?.recordFields() ?? { planned, ...(sharding && { sharding }) }),
     };

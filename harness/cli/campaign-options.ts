@@ -81,7 +81,7 @@ export const campaignOptions = (argv: Argv): Argv =>
       plan: { type: 'boolean', describe: 'list the runs without executing them' },
       shard: { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' },
       details: detailsOption,
-      json: { type: 'boolean', describe: 'print one JSON object per run' },
+      json: { type: 'boolean', describe: 'print one JSON object per run, and then one with the promises' },
     })
     .group(
       [

@@ -6,7 +6,7 @@ import { entryPlannersFor, planCampaign } from '../campaign/plan.ts';
 import { commandOfJob } from '../campaign/planning/job-plan.ts';
 import type { CampaignRecord } from '../campaign/record/record.ts';
 import type { CampaignSettings, Machines, Shrinking } from '../campaign/settings.ts';
-import { formatCampaign } from '../campaign/summary/summary.ts';
+import { formatCampaign, jsonOfSummary } from '../campaign/summary/summary.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environments } from '../environments/catalogue.ts';
 import { defaults } from '../run/plan.ts';
@@ -148,7 +148,8 @@ function reportFor(args: Args): Report {
       ...(isDefault && verdict === 'pass' ? [sampleOfViolation] : []),
     ];
     const format = { colour: wantsColour(process.stdout), verdict, next, details: flag(args, 'details') };
-    if (!flag(args, 'json')) process.stdout.write(formatCampaign(finished, format));
+    if (flag(args, 'json')) print(JSON.stringify(jsonOfSummary(finished.record)));
+    else process.stdout.write(formatCampaign(finished, format));
     return verdict;
   };
 }

@@ -7,7 +7,7 @@ import { mergeStores } from '../campaign/merge/merge.ts';
 import type { MergedShards } from '../campaign/merge/shard-merger.ts';
 import { resultsOf } from '../campaign/summary/ci-results.ts';
 import { finishCampaign } from '../campaign/summary/finish.ts';
-import { formatCampaign } from '../campaign/summary/summary.ts';
+import { formatCampaign, jsonOfSummary } from '../campaign/summary/summary.ts';
 import { mergeResults, resultsOfError } from '../report/ci/results.ts';
 import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
@@ -67,7 +67,9 @@ export const merge: Command = {
     const finished = await Promise.all(campaigns.map((campaign) => finishCampaign(target, campaign)));
     for (const one of finished) {
       const report = formatCampaign(one, { colour: wantsColour(process.stdout), details: flag(args, 'details') });
-      process.stdout.write(json ? `${printable(JSON.stringify(one.record))}\n` : report);
+      process.stdout.write(
+        json ? `${printable(JSON.stringify({ ...one.record, ...jsonOfSummary(one.record) }))}\n` : report,
+      );
     }
     for (const one of others) process.stdout.write(json ? `${printable(JSON.stringify(one.json))}\n` : one.text);
     const results = mergeResults([

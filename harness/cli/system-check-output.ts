@@ -1,11 +1,15 @@
 /** The output of `faultline system check`, as text and as JSON. */
+import { promiseLines } from '../campaign/summary/promise-lines.ts';
+import type { PromiseResult } from '../report/overview/updates.ts';
 import type { Finding } from '../run/system-check/check-system.ts';
 import type { Gap } from '../run/system-check/gaps.ts';
+import { painter } from '../support/terminal.ts';
 
 export interface CheckedSystem {
   readonly name: string;
   readonly findings: readonly Finding[];
   readonly gaps: readonly Gap[];
+  readonly promises: readonly PromiseResult[];
 }
 
 const marks = { ok: 'ok', mistake: 'no', 'not-tried': '--' };
@@ -25,6 +29,14 @@ export function findingText(finding: Finding): string {
   return `${marks[resultOf(finding)]}  ${shows}\n${lines.join('')}`;
 }
 
+/** Empty while the file has mistakes, which the list would bury. */
+export function promisesText(system: CheckedSystem): string {
+  if (mistakesIn([system]) > 0) return '';
+  return ['', 'The promises that a campaign will test:', ...promiseLines(system.promises, painter(false)), '\n'].join(
+    '\n',
+  );
+}
+
 export function gapsText(gaps: readonly Gap[]): string {
   const lines = gaps.map(({ names, reason, remedy }) => `    ${names.join(', ')}: ${reason}; ${remedy}\n`);
   return gaps.length === 0 ? '' : `--  neither this check nor a run can test these:\n${lines.join('')}`;
@@ -39,7 +51,7 @@ export function totalText(systems: readonly CheckedSystem[], isInterrupted: bool
 export const jsonOf = (systems: readonly CheckedSystem[], isInterrupted: boolean) => ({
   mistakes: mistakesIn(systems),
   interrupted: isInterrupted,
-  systems: systems.map(({ name, findings, gaps }) => ({
+  systems: systems.map(({ name, findings, gaps, promises }) => ({
     name,
     checks: findings.map((finding) => ({
       check: finding.shows,
@@ -47,6 +59,7 @@ export const jsonOf = (systems: readonly CheckedSystem[], isInterrupted: boolean
       place: finding.mistake?.place,
       message: finding.mistake?.message ?? finding.notTried ?? finding.note,
     })),
+    promises,
     notTried: gaps,
   })),
 });

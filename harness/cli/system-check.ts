@@ -4,7 +4,11 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { NodeStatus } from '../../system-under-test/contract/health.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import { promisedBy, workloadsAsRun } from '../campaign/planning/promised.ts';
+import { promisedWorkloads, searchedWorkloads } from '../campaign/planning/searched-workloads.ts';
+import { promisesBeforeSearch } from '../campaign/summary/promises.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
 import { defaultSystem } from '../config/default-system.ts';
 import { configInUse } from '../config/in-use.ts';
@@ -12,6 +16,7 @@ import { freshScope, isConfigFile, systemNamed } from '../config/systems.ts';
 import { createEnvironment, environmentNamed, environments, requireField } from '../environments/catalogue.ts';
 import { LogCapture } from '../environments/cluster/log-capture.ts';
 import { serviceProvider } from '../environments/services/provide.ts';
+import type { PromiseResult } from '../report/overview/updates.ts';
 import { defaultEnvironmentFor, missingStartMessage } from '../run/plan.ts';
 import { Redactor } from '../run/recording/redactor.ts';
 import { checkSystem, type Finding, type SystemCheck } from '../run/system-check/check-system.ts';
@@ -23,7 +28,15 @@ import { printable } from '../support/terminal.ts';
 import { workloadNamed } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { checkExcludedFaults } from '../workloads/known-limits.ts';
-import { type CheckedSystem, findingText, gapsText, jsonOf, mistakesIn, totalText } from './system-check-output.ts';
+import {
+  type CheckedSystem,
+  findingText,
+  gapsText,
+  jsonOf,
+  mistakesIn,
+  promisesText,
+  totalText,
+} from './system-check-output.ts';
 
 /** The check kills and pauses real nodes. */
 export const checkable = environments.filter(({ nodes, hasOnlyOwnFaults }) => nodes !== 'virtual' && !hasOnlyOwnFaults);
@@ -53,12 +66,14 @@ export async function checkSystems(file: string | undefined, settings: CheckSett
       if (subject instanceof UsageError) {
         const finding = { shows: 'the system can be checked', mistake: undefined, notTried: subject.message };
         print(findingText(finding));
-        results.push({ name: names[at]!, findings: [finding], gaps: [] });
+        results.push({ name: names[at]!, findings: [finding], gaps: [], promises: [] });
         continue;
       }
       using _ = adviseFor({ system: names[at] });
-      const result = await check(subject, settings, interrupt.signal, (finding) => print(findingText(finding)));
-      if (!interrupt.signal.aborted) print(gapsText(result.gaps));
+      const result = await check(names[at]!, subject, settings, interrupt.signal, (finding) =>
+        print(findingText(finding)),
+      );
+      if (!interrupt.signal.aborted) print(promisesText(result) + gapsText(result.gaps));
       results.push(result);
     }
   } finally {
@@ -123,7 +138,19 @@ function inEnvironment(system: System, name: string): Pick<SystemCheck, 'system'
   return environment.resolve?.(scoped, {}, 'none') ?? { system: scoped };
 }
 
+function promisesOfSubject(
+  name: string,
+  { system, workload }: Subject,
+  statuses: readonly NodeStatus[],
+): PromiseResult[] {
+  const names = promisedWorkloads({ system: name });
+  const chosen = workload === undefined || names.includes(workload.name) ? [] : [workload];
+  const promised = promisedBy(system, [...workloadsAsRun(system, names), ...chosen], statuses);
+  return promisesBeforeSearch(promised, searchedWorkloads({ system: name }));
+}
+
 async function check(
+  name: string,
   subject: Subject,
   { environment = defaultEnvironmentFor(subject.system), network }: CheckSettings,
   signal: AbortSignal,
@@ -136,7 +163,7 @@ async function check(
     const runDirectory = join(directory, 'run');
     const redactor = new Redactor(subject.system);
     using _ = new LogCapture(runDirectory, redactor).follow();
-    const gaps = await checkSystem({
+    const { gaps, statuses } = await checkSystem({
       ...subject,
       system: redactor.observed(subject.system),
       environment: await createEnvironment(environment),
@@ -150,7 +177,7 @@ async function check(
         onFinding(finding);
       },
     });
-    return { name: subject.system.name, findings, gaps };
+    return { name: subject.system.name, findings, gaps, promises: promisesOfSubject(name, subject, statuses) };
   } catch (error) {
     if (String(error).includes(directory)) namesLog = true;
     throw error;

@@ -29,6 +29,12 @@ const undiciClient: Plugin = {
       : undefined,
 };
 
+/** Every `check` loads the checkers, and the comments that name their files are 2% of that code. */
+const withoutFileNames: Plugin = {
+  name: 'without-file-names',
+  renderChunk: (code) => code.replaceAll(/^\/\/(?:#region)? checkers\/\S+\n/gm, ''),
+};
+
 /** What all bundles of faultline have in common. */
 export const bundlerOptions: InputOptions = {
   cwd: root,
@@ -44,7 +50,11 @@ export const bundlerOptions: InputOptions = {
       'Object.groupBy': [join(import.meta.dirname, 'group-by.ts'), 'objectGroupBy'],
     },
   },
-  plugins: [{ name: 'programs', transform: (code, file) => withBundledPrograms(code, file) }, undiciClient],
+  plugins: [
+    { name: 'programs', transform: (code, file) => withBundledPrograms(code, file) },
+    undiciClient,
+    withoutFileNames,
+  ],
 };
 
 /** Names and line breaks stay, for stack traces. */

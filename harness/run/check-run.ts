@@ -1,6 +1,6 @@
 /** Runs the checkers on a finished run, and adds explanations to its verdict. */
 
-import { judge } from '../../checkers/checker.ts';
+import { type Checker, judge } from '../../checkers/checker.ts';
 import { readOwnHistory } from '../../checkers/history/chunk-reader.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { factsOf } from '../diagnosis/run-facts.ts';
@@ -23,6 +23,7 @@ import type { RunState } from './run-state.ts';
 import { crashesIn, infrastructureErrorIn } from './verdict/crashes.ts';
 import { evidenceOf } from './verdict/finding-kinds.ts';
 import { latenciesOf } from './verdict/latencies.ts';
+import { withPromises } from './verdict/promises.ts';
 import type { RecordedRun } from './verdict/recorded-run.ts';
 import { verdictOf } from './verdict/verdict.ts';
 
@@ -78,15 +79,15 @@ function checkRun(
   const recordedRun = { ...records, history: read.history, workload: plan.workload };
   const limits = { ...checkLimits, ...(signal.aborted && { timeMs: interruptedCheckMs }), now: nowMs };
   const startMs = nowMs();
-  const findings = plan.workload
-    .checkers()
-    .flatMap((checker) =>
-      judge([checker], read.history, limits).map(
-        (finding): Finding => ({ ...findingRecord(finding), ...(isOwnChecker(checker) && { own: true }) }),
-      ),
-    );
+  const checkerOf = new Map<string, Checker>();
+  const findings = plan.workload.checkers().flatMap((checker) =>
+    judge([checker], read.history, limits).map((finding): Finding => {
+      checkerOf.set(finding.checker, checker);
+      return { ...findingRecord(finding), ...(isOwnChecker(checker) && { own: true }) };
+    }),
+  );
   const checkMs = Math.round((nowMs() - startMs) * 1000) / 1000;
-  const record = verdictOf(recordedRun, findings);
+  const record = withPromises(verdictOf(recordedRun, findings), checkerOf);
   const { version, verdict, why, ...rest } = record;
   const { notes, doubts, ...analysis } = verdictOnly
     ? {}

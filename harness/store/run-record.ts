@@ -85,14 +85,24 @@ const minCounts = z.object({ ok: z.number(), duringFault: z.number() });
 /** A program or image. Equal digests mean equal code. */
 const tested = z.object({ name: z.string(), digest: z.string() });
 
+/** What a run shows about its system's promises. */
+export const checkedSchema = z.object({
+  /** The promises whose checks passed. If `broken` is absent, all that were checked, whatever the result. */
+  guarantees: z.array(z.string()),
+  broken: z.array(z.string()).exactOptional(),
+  /** The promises that looked broken, without proof. */
+  doubted: z.array(z.string()).exactOptional(),
+  /** The number of operations that succeeded. */
+  operations: z.number(),
+});
+
 /** The result of a workload that shared the cluster. A problem that another workload reports leaves it undecided. */
 export const companionResultSchema = z.object({
   workload: z.string(),
   verdict: z.enum(['pass', 'violation', 'undecided']),
   why: z.string(),
   doubts: z.array(doubtSchema),
-  /** What its history was checked for, and how many of its operations succeeded. */
-  checked: z.object({ guarantees: z.array(z.string()), operations: z.number() }),
+  checked: checkedSchema,
   situations: z.record(z.string(), z.number()),
 });
 
@@ -178,6 +188,8 @@ const finding = z.object({
   why: z.string(),
   /** Event indexes of the invocations involved, in history order. */
   operations: z.array(z.number()),
+  /** Of a workload's checker: the promises that its violation breaks, or else all that it tests. */
+  promises: z.array(z.string()).exactOptional(),
   /** The checker is the user's, whatever its name. */
   own: z.literal(true).exactOptional(),
   /**
@@ -259,6 +271,7 @@ export type RunRecord = z.infer<typeof runRecordSchema>;
 export type VerdictRecord = z.infer<typeof verdictRecordSchema>;
 export type VerdictKind = VerdictRecord['verdict'];
 export type CompanionResult = z.infer<typeof companionResultSchema>;
+export type Checked = z.infer<typeof checkedSchema>;
 export type Finding = z.infer<typeof finding>;
 export type Tested = z.infer<typeof tested>;
 export type Phase = z.infer<typeof phase>;

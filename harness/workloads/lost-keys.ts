@@ -24,7 +24,12 @@ type Step = readonly [f: string, key: Value, value: Value];
  */
 export const lostKeys = ({ onlyNotes = false, perKey = false, balances = false } = {}): Checker => ({
   name,
-  traits: { keySubsets: true, ...(perKey && { perKey }) },
+  traits: {
+    promise: 'acknowledged writes survive',
+    ...(onlyNotes && { onlyNotes }),
+    keySubsets: true,
+    ...(perKey && { perKey }),
+  },
   check(history) {
     const losses = history.timed ? lossesIn(history, balances) : [];
     const [first] = losses;

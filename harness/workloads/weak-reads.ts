@@ -83,7 +83,7 @@ function withoutLoadReads(checker: Checker, reads: WeakReads): Checker {
   return {
     name: checker.name,
     // It is built in, but none of the traits of the whole check holds for it.
-    traits: {},
+    traits: { promise: 'writes take effect in one order' },
     check(history, limits) {
       const finding = checker.check(withLoadReadsFailed(history), limits);
       return { ...finding, details: { ...finding.details, notes, ignoresLoadReads: true } };

@@ -25,6 +25,7 @@ const spec: PropertySpec = {
   others: 'ignored',
   keys: 'shared',
   summary: 'call, served, get-plan: no call is executed twice, and no node reverts to an old plan',
+  promise: 'a call is executed at most once',
   violations: {
     'cross-talk': {
       kind: 'answer to another call',

@@ -37,6 +37,7 @@ const spec: PropertySpec = {
   others: 'ignored',
   keys: 'shared',
   summary: 'transfer, start-snapshot, get-snapshot: every snapshot is a consistent global state',
+  promise: 'snapshots are consistent',
   violations: {
     'received-before-sent': {
       kind: 'inconsistent snapshot',

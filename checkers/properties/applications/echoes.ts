@@ -12,6 +12,7 @@ const spec: PropertySpec = {
   writes: [],
   reads: ['echo'],
   summary: 'echo returns its request unchanged',
+  promise: 'an echo equals its request',
   violations: {
     altered: { kind: 'wrong echo', headline: 'An echo differed from its request[ at {node}]', what: 'wrong echoes' },
   },

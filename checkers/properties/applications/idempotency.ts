@@ -27,6 +27,7 @@ const spec: PropertySpec = {
   reads: [names.read],
   others: 'ignored',
   summary: 'idempotent-request and idempotent-effects: each key takes effect once and always gets the same reply',
+  promise: 'a request takes effect once',
   prefixClosed: true,
   counterexample: 'request',
   violations: {

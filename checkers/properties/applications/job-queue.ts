@@ -17,6 +17,7 @@ const spec: PropertySpec = {
   reads: [names.read],
   others: 'ignored',
   summary: 'job-submit and job-status: every accepted job finishes, and takes effect as often as guaranteed',
+  promise: 'accepted jobs run as guaranteed',
   prefixClosed: true,
   counterexample: 'job',
   violations: {

@@ -14,6 +14,7 @@ const spec: PropertySpec = {
   reads: ['job-result'],
   others: 'ignored',
   summary: 'submit-job and job-result: word counts are correct, and no result changes',
+  promise: 'jobs return the right result',
   violations: {
     'wrong-result': {
       kind: 'wrong result of a job',

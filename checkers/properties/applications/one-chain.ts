@@ -23,6 +23,7 @@ const spec: PropertySpec = {
   others: 'ignored',
   keys: 'shared',
   summary: 'submit, get-blocks, get-balance: all blocks form one chain, and every response agrees with it',
+  promise: 'all blocks form one chain',
   violations: {
     altered: {
       kind: 'altered block',

@@ -19,6 +19,7 @@ const spec: PropertySpec = {
   others: 'ignored',
   keys: 'shared',
   summary: 'lookup of a key: one placement per epoch, distinct nodes, balance, and no unnecessary moves',
+  promise: 'keys are placed consistently',
   violations: {
     'no-owner': {
       kind: 'key without an owner',

@@ -39,6 +39,7 @@ const format: TransactionFormat<SagaState, Statement> = {
 const spec: PropertySpec = {
   ...specOf('saga', format),
   summary: 'start-saga, saga-status and statement: every saga is complete or compensated, and each step counts once',
+  promise: 'a saga completes or is undone',
   violations: {
     unfinished: {
       kind: 'saga by halves',

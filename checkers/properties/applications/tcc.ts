@@ -56,6 +56,7 @@ const format: TransactionFormat<State, Holdings> = {
 const spec: PropertySpec = {
   ...specOf('tcc', format),
   summary: 'tcc, tcc-status and holdings: try-confirm-cancel transactions are atomic',
+  promise: 'transactions are atomic',
   violations: {
     unfinished: {
       kind: 'transaction by halves',

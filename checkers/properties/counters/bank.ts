@@ -33,6 +33,7 @@ const spec: PropertySpec = {
   reads: ['read'],
   others: 'ignored',
   summary: 'every read of all accounts finds the same total; --initial TOTAL, --accounts LIST, --no-negative-balances',
+  promise: 'transfers keep the total',
   perKey: true,
   violations: {
     'wrong-total': {

@@ -22,6 +22,7 @@ const spec: PropertySpec = {
   name: 'counter-bounds',
   ...counterOperations,
   summary: 'add and read: every read is within the bounds set by the adds so far; --initial NUMBER',
+  promise: 'counters add up',
   prefixClosed: true,
   perKey: true,
   counterexample: 'counter',

@@ -19,6 +19,7 @@ const spec: PropertySpec = {
   name: 'pn-counter',
   ...counterOperations,
   summary: 'add and read: the final reads equal the sum of the adds; --initial NUMBER',
+  promise: 'counters add up',
   counterexample: 'final-total',
   violations: {
     'wrong-total': {

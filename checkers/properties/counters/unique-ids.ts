@@ -14,6 +14,7 @@ const spec: PropertySpec = {
   reads: [],
   others: 'ignored',
   summary: 'generate never returns an id twice',
+  promise: 'ids are unique',
   prefixClosed: true,
   violations: {
     duplicate: {

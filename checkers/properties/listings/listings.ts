@@ -11,6 +11,7 @@ const spec: PropertySpec = {
   reads: scanOperations,
   keys: 'shared',
   summary: 'scans in pages return each lasting key once, in order, and only keys and values that existed meanwhile',
+  promise: 'listings are complete',
   counterexample: 'scan',
   violations: {
     missing: {

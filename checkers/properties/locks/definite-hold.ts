@@ -27,6 +27,7 @@ const spec: PropertySpec = {
   reads: ['read'],
   others: 'ignored',
   summary: 'acquire, renew, release: no two clients certainly hold a lock at the same time',
+  promise: 'a lock has one holder',
   prefixClosed: true,
   perKey: true,
   counterexample: 'lock',

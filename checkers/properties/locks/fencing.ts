@@ -18,6 +18,7 @@ const spec: PropertySpec = {
   reads: ['fenced-read'],
   others: 'ignored',
   summary: 'fenced-read and fenced-write: a resource never accepts a stale token, and loses no update',
+  promise: 'former holders are fenced off',
   prefixClosed: true,
   violations: {
     'two-owners': {

@@ -17,6 +17,7 @@ const spec: PropertySpec = {
   reads: ['read'],
   others: 'ignored',
   summary: 'read and write of {"n": n}, changed by one client at a time: no two writes produce the same n',
+  promise: 'no update under a lock is lost',
   prefixClosed: true,
   perKey: true,
   violations: {

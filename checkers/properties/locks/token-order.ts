@@ -24,6 +24,7 @@ const spec: PropertySpec = {
   reads: ['fenced-read'],
   others: 'ignored',
   summary: 'acquire: the fencing tokens of a lock increase with every grant',
+  promise: 'former holders are fenced off',
   prefixClosed: true,
   perKey: true,
   violations: {

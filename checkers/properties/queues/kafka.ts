@@ -18,6 +18,7 @@ const spec: PropertySpec = {
   reads: ['poll', 'assign', 'subscribe', 'crash', 'debug-topic-partitions'],
   keys: 'shared',
   summary: "send, poll, txn, assign, subscribe: the rules of log for Kafka's clients, and no consumer skips or rewinds",
+  promise: 'a log keeps its records in order',
   violations: {
     overwritten: {
       kind: 'overwritten record',

@@ -14,6 +14,7 @@ const spec: PropertySpec = {
   writes: ['produce'],
   reads: ['fetch'],
   summary: 'produce, fetch: one log with offsets, in which nothing is lost, moved, repeated or skipped',
+  promise: 'a log keeps its records in order',
   violations: {
     lost: {
       kind: 'lost record',

@@ -13,6 +13,7 @@ const spec: PropertySpec = {
   name: 'queue-order',
   ...queueOperations,
   summary: 'enqueue, dequeue, acknowledge: elements are delivered in FIFO order',
+  promise: 'messages arrive in order',
   violations: {
     overtaken: {
       kind: 'wrong order',

@@ -15,6 +15,7 @@ const spec: PropertySpec = {
   name: 'queue',
   ...queueOperations,
   summary: 'enqueue, dequeue, acknowledge: every element is delivered, and never again once acknowledged',
+  promise: 'every message is delivered',
   violations: {
     lost: {
       kind: 'lost element',

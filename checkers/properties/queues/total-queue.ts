@@ -20,6 +20,7 @@ const spec: PropertySpec = {
   writes: ['enqueue', 'dequeue', 'drain'],
   reads: [],
   summary: 'enqueue, dequeue, drain: every enqueued element is dequeued; --initial LIST',
+  promise: 'every message is delivered',
   violations: {
     lost: {
       kind: 'lost element',

@@ -8,6 +8,7 @@ import { pass } from '../../verdict.ts';
 const spec: PropertySpec = {
   name: 'added-elements',
   summary: 'sets: every element that is read was added',
+  promise: 'reads return only written values',
   writes: ['add'],
   reads: ['read'],
   perKey: true,

@@ -7,6 +7,7 @@ import { RealTimeOrder } from './write-order.ts';
 const spec: SessionSpec = {
   name: 'causal-reverse',
   summary: 'sets and lists: a write appears only with all writes that completed before it was invoked',
+  promise: 'writes appear in order',
   prefixClosed: true,
   keySubsets: true,
   violations: {

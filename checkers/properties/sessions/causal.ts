@@ -6,6 +6,7 @@ import { staleReads } from './stale-reads.ts';
 const spec: SessionSpec = {
   name: 'causal',
   summary: 'registers: no read is older than a write that causally precedes it; --initial VALUE',
+  promise: 'reads respect causality',
   perSession: true,
   violations: {
     unwritten: {

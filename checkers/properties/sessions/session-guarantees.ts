@@ -40,6 +40,7 @@ const lastOwnRead: Obligation = (collection, read, element) =>
 const readYourWritesSpec: SessionSpec = {
   name: 'read-your-writes',
   summary: 'sets, lists and registers: a process reads its own writes',
+  promise: 'a client never reads older data',
   prefixClosed: true,
   keySubsets: true,
   perSession: true,
@@ -78,6 +79,7 @@ export const readYourWrites = (options: SessionOptions = {}): Checker =>
 const monotonicReadsSpec: SessionSpec = {
   name: 'monotonic-reads',
   summary: 'sets, lists and registers: a process never reads an older state than it has already read',
+  promise: 'a client never reads older data',
   prefixClosed: true,
   keySubsets: true,
   perSession: true,
@@ -116,6 +118,7 @@ export function monotonicReads(options: SessionOptions = {}): Checker {
 const monotonicWritesSpec: SessionSpec = {
   name: 'monotonic-writes',
   summary: 'sets, lists and registers: the writes of a process appear in order',
+  promise: 'writes appear in order',
   prefixClosed: true,
   keySubsets: true,
   perSession: true,
@@ -165,6 +168,7 @@ export function monotonicWrites(options: SessionOptions = {}): Checker {
 const writesFollowReadsSpec: SessionSpec = {
   name: 'writes-follow-reads',
   summary: 'sets, lists and registers: a write appears only together with the writes that its process had read',
+  promise: 'writes appear in order',
   prefixClosed: true,
   keySubsets: true,
   perSession: true,

@@ -15,6 +15,8 @@ const spec: PropertySpec = {
   writes: ['write', 'delete'],
   reads: ['read'],
   summary: 'in final reads, deleted keys are absent and all other keys have their value',
+  promise: 'acknowledged writes survive',
+  promiseByKind: { resurrected: 'deleted keys stay deleted', unexpected: 'reads return only written values' },
   violations: {
     resurrected: {
       kind: 'deleted key returned',

@@ -11,9 +11,13 @@ import { StabilityTally } from './stability.ts';
 
 const vocabulary = { writes: addOperationNames, reads: ['read'] };
 
+const onlyWritten = 'reads return only written values';
+
 const setFullSpec: PropertySpec = {
   name: 'set-full',
   summary: 'add and read of a set: no element is lost; stale reads are reported, or violations with --linearizable',
+  promise: 'acknowledged writes survive',
+  promiseByKind: { unexpected: onlyWritten, phantom: onlyWritten, duplicated: onlyWritten },
   ...vocabulary,
   perKey: true,
   keySubsets: true,
@@ -23,6 +27,7 @@ const setFullSpec: PropertySpec = {
 const broadcastSpec: PropertySpec = {
   name: 'broadcast',
   summary: 'broadcast a message, read all messages of a node: every message reaches every node',
+  promise: 'every addition reaches every node',
   ...vocabulary,
   counterexample: 'gossip',
 };
@@ -83,7 +88,8 @@ export interface SetOptions {
 export function setFull(options: SetOptions = {}): Checker {
   checkOptions('setFull', options, { linearizable: flag, unread: oneOf(['undecided', 'noted']) });
   const { linearizable = true, unread = 'undecided' } = options;
-  return setChecker(setFullSpec, { linearizable, unread, isGossip: false });
+  const promiseByKind = { ...(linearizable && { stale: 'reads see the latest write' }), ...setFullSpec.promiseByKind };
+  return setChecker({ ...setFullSpec, promiseByKind }, { linearizable, unread, isGossip: false });
 }
 
 /**

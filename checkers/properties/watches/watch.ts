@@ -29,6 +29,7 @@ const spec: PropertySpec = {
   reads: ['compact', 'subscribe', 'watch'],
   keys: 'shared',
   summary: 'put, delete, batch, subscribe, watch: a change feed loses, repeats, reorders and invents no event',
+  promise: 'a watch gets every change',
   prefixClosed: true,
   counterexample: 'watch',
   violations: {

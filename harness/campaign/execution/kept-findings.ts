@@ -1,5 +1,5 @@
 /** What kept findings add to `faultline campaign`: they run first, and the accepted ones fail no run. */
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { type AcceptedFinding, isKnownByMessage, readAcceptance } from '../../findings/kept/accepted.ts';
 import { type KeptFinding, keptFiles, readKept, requestOfKept } from '../../findings/kept/kept-file.ts';
 import { describeKept, labelOfKept } from '../../findings/kept/output.ts';
@@ -9,11 +9,13 @@ import { triage } from '../../findings/kept/triage.ts';
 import { LocalReplayer } from '../../findings/replay/local-replayer.ts';
 import { writeReport } from '../../report/write-report.ts';
 import { summaryIn } from '../../run/jobs/run-unit.ts';
+import { checkedIn, promiseNamed, promisesOfChecker } from '../../run/verdict/promises.ts';
 import { readVerdictRecord } from '../../store/layout.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
-import type { JobPlan } from '../planning/job-plan.ts';
-import type { Sharding } from '../record/record.ts';
+import { isRun, type JobPlan } from '../planning/job-plan.ts';
+import { workloadsOfPlans } from '../planning/promised.ts';
+import type { KeptInRecord, Sharding } from '../record/record.ts';
 import type { CampaignSettings } from '../settings.ts';
 import type { FinishedRun } from './finished-run.ts';
 
@@ -26,6 +28,7 @@ interface KeptOptions {
 
 export class KeptInCampaign implements AsyncDisposable {
   readonly #settings: CampaignSettings;
+  readonly #plans: readonly JobPlan[];
   readonly #findings: readonly KeptFinding[];
   #accepted: readonly AcceptedFinding[];
   readonly #replayer: LocalReplayer;
@@ -40,6 +43,7 @@ export class KeptInCampaign implements AsyncDisposable {
       plans.some((plan) => isAbout(finding, plan)),
     );
     this.#settings = settings;
+    this.#plans = plans;
     this.#findings = findings.filter((_, at) => sharding?.here.includes((at % sharding.of) + 1) ?? true);
     this.#accepted = accepted.filter((finding) => plans.some((plan) => isAbout(finding, plan)));
     this.#replayer = new LocalReplayer(store, jobs);
@@ -50,7 +54,7 @@ export class KeptInCampaign implements AsyncDisposable {
   }
 
   /** Tests the findings of this shard. One that is fixed then explains only its own messages. */
-  async test(signal: AbortSignal): Promise<KeptResult[]> {
+  async test(signal: AbortSignal): Promise<KeptInRecord[]> {
     const { store, request, kept, terminal } = this.#settings;
     const { printJson, log } = terminal;
     if (this.#findings.length === 0) return [];
@@ -71,7 +75,24 @@ export class KeptInCampaign implements AsyncDisposable {
     });
     const fixed = results.filter(({ state }) => state === 'accepted, but not found').map(({ name }) => name);
     this.#accepted = this.#accepted.filter((finding) => isKnownByMessage(finding) || !fixed.includes(finding.name));
-    return results;
+    return Promise.all(results.map((result) => this.#withPromises(result)));
+  }
+
+  /** Adds the promises that the result breaks: those of the run that shows it, or else those of the finding's file. */
+  async #withPromises(result: KeptResult): Promise<KeptInRecord> {
+    const finding = this.#findings.find(({ name }) => name === result.name);
+    if (finding === undefined || (result.verdict !== 'violation' && result.state !== 'accepted')) return result;
+    const plans = this.#plans.filter(isRun).filter((plan) => isAbout(finding, plan));
+    const named = { ...result, system: plans[0]?.system.name ?? result.system };
+    const read = result.id === undefined ? undefined : await readVerdictRecord(join(this.#settings.store, result.id));
+    const checked = read?.ok ? checkedIn(read.record, 0) : undefined;
+    if (checked?.broken?.length || checked?.doubted?.length) return { ...named, checked };
+    const checkers = workloadsOfPlans(plans).flatMap((workload) => workload.checkers());
+    const broken = ((finding.replay ?? finding.recipe)?.checked.checkers ?? []).flatMap((name) => {
+      const checker = checkers.find((one) => one.name === name);
+      return checker === undefined ? promiseNamed(name) : promisesOfChecker(checker);
+    });
+    return { ...named, checked: { guarantees: [], broken, operations: 0 } };
   }
 
   async triage(run: FinishedRun, signal: AbortSignal): Promise<FinishedRun> {

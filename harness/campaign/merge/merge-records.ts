@@ -27,6 +27,7 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
   const ends = records.map(({ endedAt }) => endedAt).filter((end) => end !== undefined);
   const runs = inPlanOrder(distinct(records.flatMap((record) => record.runs))).map((run) => ({ ...run, campaign: id }));
   const kept = new Map(records.flatMap((record) => record.kept ?? []).map((one) => [JSON.stringify(one), one]));
+  const promised = new Map(records.flatMap((record) => record.promised ?? []).map((one) => [JSON.stringify(one), one]));
   // Each shard has its own trial.
   const { scope } = records.find((record) => record.scope?.blind !== undefined) ?? first;
   return {
@@ -35,6 +36,7 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
     ...(ends.length < records.length ? {} : { endedAt: defined(ends.sort().at(-1), 'a campaign has a shard') }),
     runs,
     ...(scope && { scope }),
+    ...(promised.size > 0 && { promised: [...promised.values()] }),
     ...(whole && { planned: whole.planned, sharding: whole }),
     ...(required.size > 0 && { required: [...required.values()].sort((a, b) => a.place - b.place) }),
     ...(kept.size > 0 && { kept: [...kept.values()] }),

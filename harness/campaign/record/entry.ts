@@ -6,7 +6,7 @@ import type { OtherKind } from '../../report/overview/overview.ts';
 import { dotOf, outcomeOf as outcomeOfDot } from '../../report/overview/run-dot.ts';
 import { invariantDetails } from '../../report/story-text.ts';
 import { summaryIn } from '../../run/jobs/run-unit.ts';
-import { guaranteesIn } from '../../run/verdict/guarantees.ts';
+import { checkedIn } from '../../run/verdict/promises.ts';
 import { situationNotes } from '../../run/verdict/situations.ts';
 import type { OtherFailure } from '../../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
@@ -139,9 +139,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...(summary.trial && { isTrial: true }),
     ...(notes.length > 0 && { notes }),
     ...(summary.verdict === 'pass' && summary.declared && { declared: [...summary.declared] }),
-    ...(verdict.ok && {
-      checked: { guarantees: guaranteesIn(verdict.record.findings), operations: totalOf(summary).ok },
-    }),
+    ...(verdict.ok && { checked: checkedIn(verdict.record, totalOf(summary).ok) }),
     ...(summary.availability && { availability: summary.availability }),
     ...(verdict.ok && verdict.record.reached && { reached: verdict.record.reached }),
     ...(summary.skippedFaults && { skippedFaults: summary.skippedFaults }),

@@ -6,6 +6,10 @@ import type { CampaignRecord } from './record.ts';
 export const missingRuns = ({ planned, runs }: CampaignRecord): number =>
   planned - new Set(runs.flatMap(({ place, isTrial }, i) => (isTrial ? [] : (place ?? i)))).size;
 
+/** The other shards may have what this one lacks. */
+export const isPart = ({ sharding }: CampaignRecord): boolean =>
+  sharding !== undefined && sharding.here.length < sharding.of;
+
 /** Describes the shards and runs that an incomplete campaign is missing, one line each. */
 export function gapsOf(record: CampaignRecord): string[] {
   const { sharding, planned } = record;

@@ -13,7 +13,7 @@ import {
 /** The fields of a campaign record that are known before the first run. */
 export type CampaignStart = Pick<
   CampaignRecord,
-  'command' | 'planned' | 'required' | 'sharding' | 'scope' | 'crash' | 'toleratedShare'
+  'command' | 'planned' | 'required' | 'sharding' | 'scope' | 'promised' | 'crash' | 'toleratedShare'
 > & {
   readonly startedAt: Date;
 };

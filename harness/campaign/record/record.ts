@@ -5,7 +5,7 @@ import { keptResultSchema } from '../../findings/kept/result.ts';
 import { availabilitySchema } from '../../store/availability.ts';
 import { doubtSchema } from '../../store/doubt-schema.ts';
 import { reachedSchema } from '../../store/reached.ts';
-import { companionResultSchema, skippedFaultSchema } from '../../store/run-record.ts';
+import { checkedSchema, companionResultSchema, skippedFaultSchema } from '../../store/run-record.ts';
 import { crashRunSchema, searchRecordSchema } from '../../store/search-record.ts';
 import { readRecord, writeRecord } from './record-file.ts';
 
@@ -51,8 +51,7 @@ const campaignRun = z.object({
   notes: z.array(z.string()).exactOptional(),
   /** Of a pass: the doubts that its system declares as normal. */
   declared: z.array(z.string()).exactOptional(),
-  /** What its history was checked for, and how many of its operations succeeded. */
-  checked: z.object({ guarantees: z.array(z.string()), operations: z.number() }).exactOptional(),
+  checked: checkedSchema.exactOptional(),
   availability: availabilitySchema.exactOptional(),
   reached: reachedSchema.exactOptional(),
   skippedFaults: z.array(skippedFaultSchema).exactOptional(),
@@ -139,6 +138,11 @@ const scope = z.object({
 
 export type CampaignScope = z.infer<typeof scope>;
 
+/** A promise of a system, with a workload that tests it. Without one, every run does. */
+const promised = z.object({ system: z.string(), promise: z.string(), workload: z.string().exactOptional() });
+
+export type Promised = z.infer<typeof promised>;
+
 const campaignRecordSchema = z.object({
   version: z.literal(2),
   /** The start time, `20261222T152601.053Z`. Its runs store it as `RunRecord.campaign`. */
@@ -156,10 +160,12 @@ const campaignRecordSchema = z.object({
   runs: z.array(campaignRun),
   sharding: sharding.exactOptional(),
   scope: scope.exactOptional(),
+  /** The promises that were known before the runs, which may show more. */
+  promised: z.array(promised).exactOptional(),
   /** The share of the runs that may be undecided, from 0 to 1. */
   toleratedShare: z.number().exactOptional(),
   /** The kept findings that were tested before the runs. */
-  kept: z.array(keptResultSchema).exactOptional(),
+  kept: z.array(keptResultSchema.extend({ checked: checkedSchema.exactOptional() })).exactOptional(),
   /** Only for `faultline crash`. */
   crash: searchRecordSchema.exactOptional(),
 });
@@ -167,6 +173,7 @@ const campaignRecordSchema = z.object({
 /** A `RunDot` with its position in the campaign. */
 export type CampaignRun = z.infer<typeof campaignRun>;
 export type CampaignRecord = z.infer<typeof campaignRecordSchema>;
+export type KeptInRecord = NonNullable<CampaignRecord['kept']>[number];
 export type Sharding = z.infer<typeof sharding>;
 
 /** The sharding of a timed campaign. `plannedOf` takes the zero-based index of a shard. */

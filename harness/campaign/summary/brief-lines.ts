@@ -4,7 +4,7 @@ import { width } from '../../report/terminal-lines.ts';
 import { wrapWithPrefix } from '../../report/wrap.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { describeUntested, type Untested } from './untested.ts';
+import { describeOmission, type Omission } from './left-out.ts';
 
 const labelWidth = 10;
 
@@ -57,14 +57,14 @@ function entryLines(
 
 const maxEntryLines = 2;
 
-export function untestedLines(untested: readonly Untested[], maxLines: number): string[] {
-  const entries = untested.map((one) => {
+export function leftOutLines(omissions: readonly Omission[], maxLines: number): string[] {
+  const entries = omissions.map((one) => {
     const { what, brief = what, how } = one;
-    return [describeUntested(one), `${what} (${how})`, `${brief} (${how})`, `${brief} (the page says how to test it)`];
+    return [describeOmission(one), `${what} (${how})`, `${brief} (${how})`, `${brief} (the page says how to test it)`];
   });
   const more = (left: number, hasOthers: boolean): string =>
     `${hasOthers ? 'and ' : ''}${counted(left, hasOthers ? 'more gap' : 'gap')}; the page says how to test each`;
-  return entryLines('untested', entries, maxLines, more);
+  return entryLines('left out', entries, maxLines, more);
 }
 
 export const noteLines = (notes: readonly string[], maxLines: number): string[] =>

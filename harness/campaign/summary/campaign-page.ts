@@ -15,10 +15,11 @@ import { type CampaignRecord, campaignDirectory } from '../record/record.ts';
 import type { Conclusion } from './conclusion.ts';
 import { coverageOf } from './coverage.ts';
 import { saturationOf } from './explored.ts';
+import { describeOmission, leftOutOf } from './left-out.ts';
 import { type NoteSource, notesWithSources } from './notes.ts';
+import { promisesOf } from './promises.ts';
 import { reachedInCampaign } from './reached.ts';
-import { checkedIn, faultsIn } from './totals.ts';
-import { describeUntested, untestedIn } from './untested.ts';
+import { faultsIn } from './totals.ts';
 
 /** Undefined for an ordinary campaign. */
 export const conclusionOf = async (record: CampaignRecord): Promise<Conclusion | undefined> =>
@@ -64,7 +65,7 @@ export function headOf(campaign: CampaignRecord, conclusion: Conclusion | undefi
     otherRuns: Math.max(0, sources.length - maxRunsOfNote),
   }));
   const reached = [...saturationOf(campaign).map((line) => `the search ${line}`), ...reachedInCampaign(campaign)];
-  const untested = untestedIn(campaign).map(describeUntested);
+  const leftOut = leftOutOf(campaign).map(describeOmission);
   const kept = campaign.kept?.map((result) => {
     const { verdict, id = '' } = result;
     return { verdict, id, label: labelOfKept(result), text: describeKept(result) };
@@ -76,10 +77,10 @@ export function headOf(campaign: CampaignRecord, conclusion: Conclusion | undefi
     startedAt,
     planned,
     command,
-    checked: checkedIn(campaign.runs),
+    promises: promisesOf(campaign),
     faults: faultsIn(campaign.runs),
     coverage: coverageOf(campaign),
-    ...(untested.length > 0 && { untested }),
+    ...(leftOut.length > 0 && { leftOut }),
     ...(reached.length > 0 && { reached }),
     ...(notes.length > 0 && { notes }),
     ...(measured.length > 0 && { availability: availabilityTable(measured) }),

@@ -4,6 +4,7 @@ import { resultsOfKept } from '../../findings/kept/output.ts';
 import type { CiCase, CiProblem, CiResults } from '../../report/ci/results.ts';
 import { isReplayable, nextCommand, type Overview, type RunDot } from '../../report/overview/overview.ts';
 import { seedOrRaces, summarizeAccepted, summarizeCell } from '../../report/overview/summaries.ts';
+import type { PromiseResult } from '../../report/overview/updates.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import { shellCommand } from '../../support/format.ts';
 import { endedAs, judgeCampaign } from '../judge.ts';
@@ -13,6 +14,7 @@ import { gapsOf, missingRuns } from '../record/gaps.ts';
 import type { CampaignRecord, CampaignRun } from '../record/record.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { formatFailureGroup } from './format.ts';
+import { promisesOf } from './promises.ts';
 
 /**
  * Converts a campaign to CI results: each run is a case, each kind of failure a problem. Runs that were not executed
@@ -38,6 +40,7 @@ export function resultsOf(campaign: FinishedCampaign, planned?: readonly Planned
     title: 'faultline campaign',
     startedAt: new Date(startedAt),
     cases: [...kept.cases, ...cases, ...missingCases(record, planned), ...unexplained.map(caseOfEvidence)],
+    promises: promisesOf(record).map(caseOfPromise),
     problems: [
       ...kept.problems,
       ...overview.groups.map((group): CiProblem => {
@@ -64,6 +67,14 @@ function problemOfUndecided({ system, workload, nemesis, headline, command, doub
   const title = `${doubts.some(isSuspect) ? 'suspect' : 'undecided'}: ${system} ${workload} ${nemesis}`;
   const text = [headline, ...(doubts[0]?.story ?? [])].join('\n');
   return { verdict: 'undecided', title, text, repeat: shellCommand(command) };
+}
+
+/** Only a violation that is not accepted fails its case. The runs' own cases decide whether the campaign is undecided. */
+function caseOfPromise({ system, promise, state, why, accepted }: PromiseResult): CiCase {
+  const common = { group: `${system}.promises`, name: promise, seconds: 0, headline: `${state}: ${why}`, details: [] };
+  if (state === 'held') return { ...common, verdict: 'pass', explanation: [common.headline] };
+  if (state === 'broken' && accepted === undefined) return { ...common, verdict: 'violation' };
+  return { ...common, verdict: 'undecided', isTolerated: true };
 }
 
 const caseOfEvidence = (headline: string): CiCase => ({

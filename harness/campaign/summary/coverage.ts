@@ -21,7 +21,7 @@ export const coverageOf = ({ runs, scope }: CampaignRecord): CoverageTable[] =>
   );
 
 /** The faults that the run injected. For a run without counts, those that it was to inject. */
-function faultsOf({ reached, nemesis, skippedFaults = [] }: CampaignRun): string[] {
+export function faultsOf({ reached, nemesis, skippedFaults = [] }: CampaignRun): string[] {
   const requested = splitFaults(nemesis).map(faultNameIn);
   const isSkipped = (fault: string): boolean => skippedFaults.some(({ name }) => name === fault);
   const injected = Object.keys(reached?.faults ?? {});

@@ -1,11 +1,11 @@
 import { latenessNotes } from '../../store/availability.ts';
 import { counted } from '../../support/format.ts';
-import type { CampaignRecord, CampaignRun } from '../record/record.ts';
+import type { CampaignRecord, CampaignRun, KeptInRecord } from '../record/record.ts';
 
 type NotedRecord = Pick<CampaignRecord, 'runs' | 'kept'>;
 
 /** A run, or the test of a kept finding. */
-export type NoteSource = CampaignRun | NonNullable<CampaignRecord['kept']>[number];
+export type NoteSource = CampaignRun | KeptInRecord;
 
 interface Note {
   readonly text: string;

@@ -1,4 +1,4 @@
-/** The terminal summary of a campaign. That of a pass fits 15 lines, and the page and `--details` have the rest. */
+/** The terminal summary of a campaign. It has a line for each promise. The page and `--details` have what else does not fit. */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { keptLines } from '../../findings/kept/output.ts';
@@ -15,14 +15,16 @@ import { nsPerSecond } from '../../support/time.ts';
 import { endedAs, judgeCampaign } from '../judge.ts';
 import { gapsOf } from '../record/gaps.ts';
 import type { CampaignRecord } from '../record/record.ts';
-import { labelled, listLines, noteLines, untestedLines } from './brief-lines.ts';
+import { labelled, leftOutLines, listLines, noteLines } from './brief-lines.ts';
 import { saturationOf } from './explored.ts';
 import type { FinishedCampaign } from './finish.ts';
 import { failureLines, matrixLines, repeatedLines, suspectLines, undecidedLines } from './format.ts';
+import { describeOmission, leftOutOf } from './left-out.ts';
 import { notesInCampaign } from './notes.ts';
+import { promiseLines } from './promise-lines.ts';
+import { promisesOf } from './promises.ts';
 import { reachedInCampaign } from './reached.ts';
-import { checkedIn, faultsIn } from './totals.ts';
-import { describeUntested, untestedIn } from './untested.ts';
+import { faultsIn } from './totals.ts';
 
 interface SummaryOptions extends TextOptions {
   /** What the exit code says, if more than the runs decides it. */
@@ -33,7 +35,8 @@ interface SummaryOptions extends TextOptions {
   readonly details?: boolean;
 }
 
-const maxPassLines = 15;
+/** Of a pass, besides its promises. */
+const maxOtherLines = 12;
 
 export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptions = {}): string {
   const { store, record, conclusion, page, pageError } = campaign;
@@ -47,17 +50,25 @@ export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptio
     ...pageLines,
     ...verdictLines(record, verdict, paint),
   ];
+  const promises = promiseLines(promisesOf(record), paint);
   if (options.details || page === undefined)
     return joined([
       matrixLines(campaign.overview, paint),
       ...problemSections(campaign, paint, true),
+      promises,
       allFacts(record),
       end,
     ]);
-  // The empty line at the start counts too.
-  const facts = verdict === 'pass' ? factsOfPass(record, maxPassLines - 1 - end.length) : factsBesideProblems(record);
-  return joined([...problemSections(campaign, paint, false), [...facts, ...end]]);
+  // The empty line before them counts too.
+  const facts = verdict === 'pass' ? factsOfPass(record, maxOtherLines - 1 - end.length) : factsBesideProblems(record);
+  return joined([...problemSections(campaign, paint, false), promises, [...facts, ...end]]);
 }
+
+/** The last line of `--json`. */
+export const jsonOfSummary = (record: CampaignRecord): object => ({
+  promises: promisesOf(record),
+  leftOut: leftOutOf(record).map(({ what, why, how }) => ({ what, why, how })),
+});
 
 function joined(parts: readonly (readonly string[])[]): string {
   const sections = parts.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
@@ -99,7 +110,6 @@ function problemSections({ store, record, overview }: FinishedCampaign, paint: P
 
 function totalLines(record: CampaignRecord, maxLines: number): string[] {
   return [
-    ...listLines('checked', checkedIn(record.runs), maxLines),
     ...listLines('faults', faultsIn(record.runs), maxLines),
     ...listLines('kept', keptPhrases(record), Math.max(1, maxLines - 1)),
   ];
@@ -135,10 +145,10 @@ const searchLines = (record: CampaignRecord): string[] =>
 
 function factsOfPass(record: CampaignRecord, maxLines: number): string[] {
   const notes = [...judgeCampaign(record).lines, ...notesOf(record)];
-  const totals = [...totalLines(record, record.kept === undefined ? 3 : 2), ...searchLines(record)];
-  const noteRoom = Math.min(notes.length, 2);
-  const untested = untestedLines(untestedIn(record), maxLines - totals.length - noteRoom);
-  return [...totals, ...untested, ...noteLines(notes, maxLines - totals.length - untested.length)];
+  const totals = [...totalLines(record, 2), ...searchLines(record)];
+  const noteRoom = Math.min(notes.length, 1);
+  const leftOut = leftOutLines(leftOutOf(record), maxLines - totals.length - noteRoom);
+  return [...totals, ...leftOut, ...noteLines(notes, maxLines - totals.length - leftOut.length)];
 }
 
 /** The notes of a finding are in its report, and the others would bury it. */
@@ -146,7 +156,7 @@ function factsBesideProblems(record: CampaignRecord): string[] {
   const { length } = notesOf(record);
   return [
     ...totalLines(record, 3),
-    ...untestedLines(untestedIn(record), 4),
+    ...leftOutLines(leftOutOf(record), 4),
     ...(length === 0 ? [] : labelled('note', `${counted(length, 'note')} on the page`)),
   ];
 }
@@ -155,7 +165,7 @@ const allFacts = (record: CampaignRecord): string[] => [
   ...totalLines(record, Infinity),
   ...searchLines(record),
   ...reachedInCampaign(record).flatMap((line) => labelled('reached', line)),
-  ...untestedIn(record).flatMap((one) => labelled('untested', describeUntested(one))),
+  ...leftOutOf(record).flatMap((one) => labelled('left out', describeOmission(one))),
   ...notesInCampaign(record).flatMap((note) => labelled('note', note)),
 ];
 

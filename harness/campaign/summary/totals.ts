@@ -1,8 +1,7 @@
-/** What the runs of a campaign checked and injected, in total. An undecided run proves nothing, so it does not count. */
+/** What the runs of a campaign injected, in total. An undecided run proves nothing, so it does not count. */
 
 import { count, counted } from '../../support/format.ts';
 import type { CampaignRun } from '../record/record.ts';
-import { judgedWorkloads } from '../record/workloads.ts';
 
 export const isDecided = ({ verdict }: CampaignRun): boolean => verdict === 'pass' || verdict === 'violation';
 
@@ -11,22 +10,6 @@ function sums(entries: readonly (readonly [name: string, number: number])[]): Ma
   const totals = new Map<string, number>();
   for (const [name, number] of entries) totals.set(name, (totals.get(name) ?? 0) + number);
   return new Map([...totals].sort(([, a], [, b]) => b - a));
-}
-
-/** `linearizability on 1,200 operations`, and then `no lost writes on 800`. */
-export function checkedIn(runs: readonly CampaignRun[]): string[] {
-  const decided = judgedWorkloads({ runs }).filter(isDecided);
-  const totals = sums(
-    decided.flatMap(({ checked }) => checked?.guarantees.map((name) => [name, checked.operations] as const) ?? []),
-  );
-  const byTotal = Map.groupBy(totals.keys(), (name) => totals.get(name) ?? 0);
-  const races = decided.filter((run) => run.races !== undefined).length;
-  return [
-    ...[...byTotal].map(
-      ([total, names], at) => `${names.join(' and ')} on ${at === 0 ? counted(total, 'operation') : count(total)}`,
-    ),
-    ...(races === 0 ? [] : [counted(races, 'race')]),
-  ];
 }
 
 export const injectionsIn = (runs: readonly CampaignRun[]): Map<string, number> =>

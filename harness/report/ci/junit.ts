@@ -9,8 +9,8 @@ import type { CiCase, CiResults } from './results.ts';
  * A violation is a failure. An undecided or failed run is an error, because neither may look like a pass. A
  * tolerated run is skipped.
  */
-export function junitOf({ title, startedAt, cases: given }: CiResults): string {
-  const cases = withUniqueNames(given);
+export function junitOf({ title, startedAt, cases: given, promises = [] }: CiResults): string {
+  const cases = withUniqueNames([...given, ...promises]);
   const groups = [...Map.groupBy(cases, ({ group }) => group)];
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',

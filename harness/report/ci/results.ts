@@ -8,6 +8,8 @@ export interface CiResults {
   readonly title: string;
   readonly startedAt: Date;
   readonly cases: readonly CiCase[];
+  /** Further cases, which sum up the others and so are not counted with them. */
+  readonly promises?: readonly CiCase[];
   /** Problems that need attention, most severe first. */
   readonly problems: readonly CiProblem[];
   /** Lines of the user's code that take part in a problem. */
@@ -76,6 +78,7 @@ export const mergeResults = (all: readonly CiResults[]): CiResults => ({
   title: all[0]?.title ?? 'faultline',
   startedAt: all[0]?.startedAt ?? new Date(0),
   cases: all.flatMap(({ cases }) => cases),
+  promises: all.flatMap(({ promises = [] }) => promises),
   problems: all.flatMap(({ problems }) => problems),
   notes: all.flatMap(({ notes = [] }) => notes),
   annotations: all.flatMap(({ annotations = [] }) => annotations),

@@ -39,18 +39,29 @@ export interface CampaignHead {
   readonly gaps?: readonly string[];
   /** For a finished `faultline crash`. */
   readonly crash?: CrashSearchResult;
-  /** What was checked and injected in total, as phrases. */
-  readonly checked?: readonly string[];
+  readonly promises?: readonly PromiseResult[];
+  /** What was injected in total, as phrases. */
   readonly faults?: readonly string[];
   readonly coverage?: readonly CoverageTable[];
   /** Each with the way to test it. */
-  readonly untested?: readonly string[];
+  readonly leftOut?: readonly string[];
   readonly reached?: readonly string[];
   readonly notes?: readonly CampaignNote[];
   readonly availability?: AvailabilityTable;
   readonly kept?: readonly KeptRow[];
   /** Why undecided runs are tolerated, or not. */
   readonly tolerance?: readonly string[];
+}
+
+export interface PromiseResult {
+  readonly system: string;
+  /** `a lock has one holder` */
+  readonly promise: string;
+  readonly state: 'held' | 'broken' | 'not tested';
+  /** The evidence, or the remedy. */
+  readonly why: string;
+  /** The accepted findings, if nothing else has broken the promise or cast doubt on it. */
+  readonly accepted?: readonly string[];
 }
 
 export interface CampaignNote {

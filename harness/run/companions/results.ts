@@ -5,7 +5,7 @@ import { overloadIn } from '../../store/run-summary.ts';
 import { totalOf } from '../../store/stored-runs.ts';
 import type { RunOutcome } from '../check-run.ts';
 import { evidenceOf } from '../verdict/finding-kinds.ts';
-import { guaranteesIn } from '../verdict/guarantees.ts';
+import { checkedIn } from '../verdict/promises.ts';
 
 const isViolated = ({ verdict, excuse }: Finding): boolean => verdict === 'violation' || excuse !== undefined;
 
@@ -42,7 +42,7 @@ export function companionResult({ record, verdict }: RunOutcome, isOwn: boolean)
     ...(isSelfContained
       ? { verdict: verdict.verdict, why: verdict.why, doubts: verdict.doubts }
       : { verdict: 'undecided', why: shared.what, doubts: [shared] }),
-    checked: { guarantees: guaranteesIn(verdict.findings), operations: totalOf(record).ok },
+    checked: checkedIn(verdict, totalOf(record).ok),
     situations: verdict.reached?.situations ?? {},
   };
 }

@@ -21,7 +21,11 @@ export function withGuaranteesOf(system: System, options: RunPlan['options'], wo
 }
 
 /** A level that the system declares replaces the default, but not a weaker level that a workload chose. @throws UsageError */
-export function isolationFor(request: RunRequest, system: System, workload: Workload): Isolation | undefined {
+export function isolationFor(
+  request: Pick<RunRequest, 'workload' | 'isolation'>,
+  system: System,
+  workload: Workload,
+): Isolation | undefined {
   const { isolation } = request;
   const isForOthers =
     isolation !== undefined &&

@@ -3,6 +3,7 @@
  * file.
  */
 
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { chosenSize } from '../../../system-under-test/contract/nodes.ts';
 import { offersOperation, type System } from '../../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
@@ -71,10 +72,10 @@ export interface SystemCheck {
 
 /**
  * Starts all roles or a small cluster, or connects to the system's hosts, and checks that the system behaves as its
- * system file describes. Resolves to what cannot be tried on this system.
+ * system file describes.
  */
-export async function checkSystem(options: SystemCheck): Promise<Gap[]> {
-  const { gaps, doubtsNetwork } = await checkOnce(options);
+export async function checkSystem(options: SystemCheck): Promise<SystemFacts> {
+  const { doubtsNetwork, ...facts } = await checkOnce(options);
   if (doubtsNetwork && options.network === undefined && (await passesOnProxies(options))) {
     const message = `the same checks passed on the machine's network. If the nodes need one shared network, pass ${setting('network', 'proxies')} to this check and to each run`;
     options.onFinding({
@@ -82,7 +83,7 @@ export async function checkSystem(options: SystemCheck): Promise<Gap[]> {
       mistake: new SystemFileError(placeIn(options.system, options.system.topology ? 'roles' : 'start'), message),
     });
   }
-  return gaps;
+  return facts;
 }
 
 /** Repeats the checks silently, up to their first mistake. The logs of the first start stay as they are. */
@@ -105,8 +106,14 @@ async function passesOnProxies(options: SystemCheck): Promise<boolean> {
   );
 }
 
-interface CheckResult {
+interface SystemFacts {
+  /** What cannot be tried on this system. */
   readonly gaps: Gap[];
+  /** Those of the nodes at the start. */
+  readonly statuses: readonly NodeStatus[];
+}
+
+interface CheckResult extends SystemFacts {
   /** The nodes were in namespaces, which may have caused a mistake. */
   readonly doubtsNetwork: boolean;
 }
@@ -155,13 +162,14 @@ async function checkOnce(options: SystemCheck): Promise<CheckResult> {
         throw new SystemFileError(place, message, { cause: error });
       });
     });
-    if (running === undefined) return { gaps: guaranteeGaps(system), doubtsNetwork: false };
+    if (running === undefined) return { gaps: guaranteeGaps(system), statuses: [], doubtsNetwork: false };
     const started: RunningCluster = running;
     const elects = system.health.hasLeader && served.length > 1 ? ' and one is the leader' : '';
+    const statuses: NodeStatus[] = [];
     const isReady = await check(
       nodes.length === 1 ? 'the node becomes ready' : `the nodes become ready${elects}`,
       async () => {
-        const note = await becomesReady(system, started, environment, signal);
+        const note = await becomesReady(system, started, environment, signal, (status) => statuses.push(status));
         return note ?? undeclaredLeaderNote(system, started);
       },
     );
@@ -207,7 +215,7 @@ async function checkOnce(options: SystemCheck): Promise<CheckResult> {
     if (crash !== undefined) onFinding({ shows: 'the nodes stay up', mistake: mistakeOfCrash(system, crash) });
     // The mistake of a failed start already names the other network.
     const doubtsNetwork = isReady && hasMistake && started.network?.mayNeedSharing === true;
-    return { gaps: [...guaranteeGaps(system), ...gaps], doubtsNetwork };
+    return { gaps: [...guaranteeGaps(system), ...gaps], statuses, doubtsNetwork };
   } finally {
     await running?.stop();
   }
@@ -371,6 +379,7 @@ async function becomesReady(
   running: RunningCluster,
   environment: Environment,
   signal: AbortSignal,
+  onStatus: (status: NodeStatus) => void,
 ): Promise<string | undefined> {
   const { nodes } = running.cluster;
   const { time } = environment;
@@ -384,6 +393,7 @@ async function becomesReady(
     stopsAtCrash: !outlivesRun(environment.name),
     explainsCrash: true,
   });
+  for (const status of statuses.values()) if (status !== undefined) onStatus(status);
   if (unmet === undefined) {
     const leading = [...statuses.values()].flatMap((status) => (status?.role === 'leader' ? [status] : []));
     const rivals = [...Map.groupBy(leading, ({ group }) => group).values()].find(({ length }) => length > 1);

@@ -39,7 +39,9 @@ afterAll(directory.remove);
 describe('a campaign', () => {
   test('prints each kind of failure once, what was tested, and the page path', () => {
     expect(whole.code).toBe(1);
-    expect(whole.stdout).toMatch(/^checked {3}no lost writes.* on [\d,]+ operations\nfaults {4}.* \d+ crash/m);
+    expect(whole.stdout).toMatch(/^broken +acknowledged writes survive +in 1 run$/m);
+    expect(whole.stdout).toMatch(/^not tested +a lock has one holder +use --workload lock$/m);
+    expect(whole.stdout).toMatch(/^faults {4}.* \d+ crash/m);
     expect(whole.stdout).toMatch(/ s {2}client .* is missing\n.*^ {2}shrink {4}npx faultline replay .*--shrink$/ms);
     expect(whole.stdout).not.toContain('--bug stale-follower-read');
     const page = /^campaign {2}(.*)$/m.exec(whole.stdout)![1]!;
@@ -49,7 +51,7 @@ describe('a campaign', () => {
   test('shrinks a simulated finding, and prints the result as one more JSON object', async () => {
     const { code, stdout, stderr } = await campaign('shrunk', '--shrink', '--json');
     expect(code, stderr).toBe(1);
-    const { original, shrunk } = JSON.parse(stdout.trim().split('\n').at(-1)!);
+    const { original, shrunk } = JSON.parse(stdout.trim().split('\n').at(-2)!);
     expect([existsSync(original), shrunk.cause]).toEqual([true, expect.stringContaining('Cause: kill')]);
     expect(shrunk.to.operations).toBeLessThan(shrunk.from.operations);
   }, 120_000);
@@ -67,14 +69,21 @@ describe('a campaign', () => {
 });
 
 describe('shards', () => {
-  test('each run their part and print one JSON object per run', () => {
+  test('each run their part and print one JSON object per run, and then the promises', () => {
     expect(shards.map(({ code }) => code).sort()).toEqual([0, 1]);
-    const runs = shards.flatMap(({ stdout }) =>
+    const printed = shards.map(({ stdout }) =>
       stdout
         .trim()
         .split('\n')
         .map((line) => JSON.parse(line)),
     );
+    const runs = printed.flatMap((lines) => lines.slice(0, -1));
+    expect(printed.flatMap((lines) => lines.at(-1).promises)).toContainEqual({
+      system: 'raft-kv',
+      promise: 'acknowledged writes survive',
+      state: 'broken',
+      why: 'in 1 run',
+    });
     expect(runs.map(({ seed }) => seed).sort()).toEqual([1, 2]);
     expect(Object.keys(runs[0])).toEqual(
       expect.arrayContaining(['dir', 'report', 'verdict', 'why', 'operations', 'faults']),
@@ -93,7 +102,8 @@ describe('shards', () => {
     const cases = (name: string) =>
       readFileSync(inDirectory(name), 'utf8').match(/<testcase classname="[^"]*" name="[^"]*"/g);
     expect(cases('all.xml')).toEqual(cases('whole.xml'));
-    expect(cases('all.xml')).toHaveLength(2);
+    expect(cases('all.xml')?.filter((tag) => !tag.includes('.promises"'))).toHaveLength(2);
+    expect(JSON.parse(merged.stdout).promises[0]).toMatchObject({ state: 'broken' });
   });
 
   test('require a common seed', async () => {

@@ -14,7 +14,7 @@ const inStore = (...words: string[]) => faultline(...words, '--store', store.pat
 async function json(...words: string[]) {
   const { stdout, stderr } = await inStore(...words, '--json');
   expect(stdout, stderr).not.toBe('');
-  const parsed = JSON.parse(stdout);
+  const parsed = JSON.parse(words[0] === 'campaign' ? stdout.split('\n')[0]! : stdout);
   return { ...(words[0] === 'replay' ? parsed[0].run : parsed), stderr };
 }
 

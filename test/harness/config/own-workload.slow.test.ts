@@ -44,7 +44,7 @@ test('a campaign runs user-defined systems with a user-defined workload', async 
   const ended = await promisify(execFile)(process.execPath, [launcher, ...args], {
     cwd: place.path,
   }).catch((error: { stdout: string; stderr: string; code: number }) => error);
-  const runs = ended.stdout.trim().split('\n');
+  const runs = ended.stdout.trim().split('\n').slice(0, -1);
   expect(runs, ended.stderr).toHaveLength(2);
   const verdicts = runs.map((line) => JSON.parse(line)).map(({ system, verdict }) => [system, verdict]);
   expect(Object.fromEntries(verdicts)).toEqual({ good: 'pass', bad: 'violation' });

@@ -17,6 +17,7 @@ import { Failures } from './failures.tsx';
 import { Kept } from './kept.tsx';
 import { Live } from './live.tsx';
 import { Notes } from './notes.tsx';
+import { Promises } from './promises.tsx';
 import { linkTo, navigate } from './route.ts';
 import { RunLink } from './run-link.tsx';
 import type { OverviewState } from './state.ts';
@@ -58,12 +59,12 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
           <Failures runs={ended} campaign={campaign?.id} storePath={state.storePath} />
         </section>
       )}
+      <Promises promises={campaign?.promises} />
       <Kept rows={campaign?.kept} runs={ended} />
       <Undecided runs={ended} campaign={campaign} />
       {ended.length > 0 && (
         <section aria-labelledby="cells">
           <h2 id="cells">Workloads and faults</h2>
-          <Totals label="Checked" phrases={campaign?.checked} />
           <Totals label="Faults" phrases={campaign?.faults} />
           {coverage.length > 0 && <Coverage tables={coverage} runs={ended} />}
           <details open={coverage.length === 0}>
@@ -73,7 +74,7 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
           <Legend runs={ended} />
         </section>
       )}
-      <Lines id="untested" title="Not tested" lines={campaign?.untested} />
+      <Lines id="left-out" title="Left out" lines={campaign?.leftOut} />
       <Repeated runs={ended.filter(({ firstAttempt }) => firstAttempt !== undefined)} />
       <Availability table={campaign?.availability} />
       <Lines id="reached" title="What the runs reached" lines={campaign?.reached} />

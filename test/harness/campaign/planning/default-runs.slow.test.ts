@@ -11,9 +11,10 @@ const run = (line: string) =>
 test('a pass says what it reached, and what it did not', async () => {
   const { code, stdout } = await run('campaign --for 1ms --jobs 1 --nodes 1 --details');
   expect(code, stdout).toBe(0);
+  expect(stdout).toMatch(/^held +reads see the latest write +[\d,]+ operations, \d+ faults?$/m);
   expect(stdout).toMatch(/^reached +concurrent operations on one key: \d+/m);
-  expect(stdout).toMatch(/^untested +register with pause, [^(]*\(search longer/m);
-  expect(stdout).not.toMatch(/^untested +leader changes/m);
+  expect(stdout).toMatch(/^left out +register with pause, [^(]*\(search longer/m);
+  expect(stdout).not.toMatch(/^left out +leader changes/m);
 });
 
 test('a campaign of pauses counts no partition', async () => {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { planCampaign } from '../../../../harness/campaign/plan.ts';
+import { describeOmission, leftOutOf } from '../../../../harness/campaign/summary/left-out.ts';
 import { unreachedIn } from '../../../../harness/campaign/summary/reached.ts';
-import { describeUntested, untestedIn } from '../../../../harness/campaign/summary/untested.ts';
 import { checkSystems } from '../../../../harness/cli/system-check.ts';
 import { systemNamed } from '../../../../harness/config/systems.ts';
 import { swarmRequest } from '../../../../harness/extensions/simulation/seeds/swarm.ts';
@@ -164,7 +164,7 @@ test('a campaign says what it leaves out, and why', () => {
       nemesis: 'random-walk,partition,kill,power,link,slow-disk,disk,stuck-disk',
     },
   ];
-  expect(untestedIn({ scope, runs: ended } as never).map(describeUntested)).toEqual([
+  expect(leftOutOf({ scope, runs: ended } as never).map(describeOmission)).toEqual([
     expect.stringMatching(/^skewed-leader, kill:leader.*search longer/),
     expect.stringMatching(/^bank .*read-committed.*--workload/),
     expect.stringMatching(/^pause, stale-leader .*does not claim to survive 'pause'/),

@@ -1,59 +1,33 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { CampaignRecord, CampaignRun } from '../../../../harness/campaign/record/record.ts';
+import type { CampaignRecord } from '../../../../harness/campaign/record/record.ts';
 import { coverageOf } from '../../../../harness/campaign/summary/coverage.ts';
 import { notesInCampaign } from '../../../../harness/campaign/summary/notes.ts';
+import { promisesOf } from '../../../../harness/campaign/summary/promises.ts';
 import { formatCampaign } from '../../../../harness/campaign/summary/summary.ts';
 import { overviewOf } from '../../../../harness/report/overview/overview.ts';
-import { guaranteesIn } from '../../../../harness/run/verdict/guarantees.ts';
+import { checkedIn } from '../../../../harness/run/verdict/promises.ts';
 import { faultKinds } from '../../../../nemesis/faults/catalogue.ts';
 import { simulate } from '../../environments/simulation.ts';
-
-const reached = { leaderChanges: 4, restarts: 3, overlapMs: 900, situations: {}, logEvents: {} };
-const run = (changes: Partial<CampaignRun> = {}): CampaignRun => ({
-  id: 'db-set/1',
-  system: 'db',
-  workload: 'set',
-  nemesis: 'random-walk,partition,kill,pause',
-  environment: 'local',
-  bugs: [],
-  seed: 7,
-  nodes: 3,
-  startedAt: '2027-01-01T00:00:00.000Z',
-  verdict: 'pass',
-  headline: '',
-  kind: '',
-  operations: 1500,
-  command: [],
-  checked: { guarantees: ['no lost writes'], operations: 1200 },
-  reached: { ...reached, faults: { partition: 5, kill: 3, pause: 1 } },
-  ...changes,
-});
-
-const campaign = (runs: CampaignRun[], changes: Partial<CampaignRecord> = {}): CampaignRecord => ({
-  version: 2,
-  id: 'c',
-  startedAt: '2027-01-01T00:00:00.000Z',
-  endedAt: '2027-01-01T00:03:20.000Z',
-  command: ['npx', 'faultline', 'campaign', '--seed', '7'],
-  planned: runs.length,
-  runs,
-  ...changes,
-});
+import { campaign, reached, run } from './records.ts';
 
 const summaryOf = (record: CampaignRecord, options = {}) =>
   formatCampaign({ store: 'store', record, overview: overviewOf(record.runs), page: 'page.html' }, options);
 
 const scope = { allowed: { set: ['partition', 'kill', 'pause', 'disk'], lock: ['kill'] }, excluded: [] };
+const promised = [{ system: 'db', promise: 'a lock has one holder', workload: 'lock' }];
 const noClock = { name: 'clock', reason: 'the program reads no clock', remedy: 'none is needed' };
 
-test('a pass says what was checked, injected and left out', () => {
-  const register = run({ workload: 'register', checked: { guarantees: ['linearizability'], operations: 3000 } });
-  const record = campaign([run({ skippedFaults: [noClock], notes: ['a note'] }), register], { scope });
+test('a pass has a line for each promise, and says what was injected and left out', () => {
+  const register = run({ workload: 'register', checked: { guarantees: ['reads are current'], operations: 3000 } });
+  const record = campaign([run({ skippedFaults: [noClock], notes: ['a note'] }), register], { scope, promised });
   expect(summaryOf(record)).toBe(`
-checked   linearizability on 3,000 operations, no lost writes on 1,200
+held        writes survive         1,200 operations, 9 faults
+held        reads are current      3,000 operations, 9 faults
+not tested  a lock has one holder  search longer: --for 1h
+
 faults    10 partitions, 0 clock faults, 6 crashes, 8 elections, 2 pauses
-untested  clock (the program reads no clock; none is needed)
+left out  clock (the program reads no clock; none is needed)
           set with disk; lock (search longer, with --for 1h)
 note      a note (1 run)
 campaign  page.html
@@ -88,13 +62,13 @@ reached   steps that never ran: hold messages
 
 test('an undecided run adds nothing to the totals, and a fault that nobody requested is named', () => {
   const summary = summaryOf(campaign([run(), run({ verdict: 'undecided', headline: 'too slow' })]), { details: true });
-  expect(summary).toContain('on 1,200 operations\nfaults    5 partitions');
-  expect(summary).toContain('untested  clock (add --nemesis clock)');
+  expect(summary).toContain(' 1,200 operations, 9 faults\n\nfaults    5 partitions');
+  expect(summary).toContain('left out  clock (add --nemesis clock)');
 });
 
 test('a campaign that does not pass still says what it has not tested', () => {
   const summary = summaryOf(campaign([run(), run({ verdict: 'violation', headline: 'A write was lost' })]));
-  expect(summary).toContain('untested  clock (add --nemesis clock)');
+  expect(summary).toContain('left out  clock (add --nemesis clock)');
   expect(summary).toContain('verdict   violation');
 });
 
@@ -106,7 +80,7 @@ test('a single node is not told about partitions and elections', () => {
   expect(summary).not.toMatch(/partition|election|leader/);
 });
 
-test('any pass fits 15 lines of 80 columns, and --details leaves nothing out', () => {
+test('any pass fits 13 lines of 80 columns besides its promises, and --details leaves nothing out', () => {
   const text = fc.lorem({ maxCount: 40 });
   const name = fc.lorem({ maxCount: 1 });
   const faults = fc.subarray(faultKinds.map((kind) => kind.name));
@@ -131,7 +105,10 @@ test('any pass fits 15 lines of 80 columns, and --details leaves nothing out', (
       const lines = summaryOf(record, { next: ['npx faultline simulate', 'npx faultline run'] })
         .trimEnd()
         .split('\n');
-      expect(lines.length).toBeLessThanOrEqual(15);
+      const { length } = lines.filter((line) => /^(held|broken|not tested) {2}/.test(line));
+      expect(length).toBe(promisesOf(record).length);
+      const others = lines.slice(lines.lastIndexOf(''));
+      expect(others.length).toBeLessThan(13);
       expect(lines.filter(({ length }) => length > 80)).toEqual([]);
       const details = summaryOf(record, { details: true }).replaceAll(/\s+/g, ' ');
       for (const note of notesInCampaign({ runs })) expect(details).toContain(note);
@@ -167,13 +144,11 @@ test("the counts of a run's faults agree with the nemesis's own", async () => {
   // The partition or kill of the progress test, which ends a simulation, does not count.
   const { partition = 0, pause, kill = 0 } = verdict.reached?.faults ?? {};
   expect([partition + kill, pause]).toEqual([injected.partition, injected.pause]);
-  expect(guaranteesIn(verdict.findings)).toEqual(['linearizability']);
-});
-
-test.each([
-  [0, []],
-  [3, ['no lost updates']],
-])('with %i updates, the summary names the guarantees %j', (updates, expected) => {
-  const finding = { checker: 'lost-updates', verdict: 'pass' as const, why: '', operations: [], details: { updates } };
-  expect(guaranteesIn([finding])).toEqual(expected);
+  expect(checkedIn(verdict, 1).guarantees).toEqual([
+    'reads see the latest write',
+    'replicas agree',
+    'a term has one leader',
+    'the system recovers in time',
+    'nodes do not crash',
+  ]);
 });

@@ -57,7 +57,7 @@ describe.skipIf(serverProgram === undefined)('commands with --queue', () => {
       const { code, stdout, stderr } = await faultline('campaign', at('bug.yaml'), ...output, ...more);
       expect(code, stderr).toBe(1);
       const cases = readFileSync(at(`${name}.xml`), 'utf8').match(/<(testcase|failure) [^>]*>/g)!;
-      return { run: JSON.parse(stdout), cases: cases.map((tag) => tag.replace(/ time="[^"]*"/, '')) };
+      return { run: JSON.parse(stdout.split('\n')[0]!), cases: cases.map((tag) => tag.replace(/ time="[^"]*"/, '')) };
     };
     const [here, there] = await Promise.all([campaign('here'), campaign('there', '--queue', server.url)]);
     expect(there.cases).toEqual(here.cases);

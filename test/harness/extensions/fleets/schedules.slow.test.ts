@@ -132,6 +132,8 @@ describe.skipIf(serverProgram === undefined)('a campaign with a violation never 
       context,
     ).toEqual([true, false, false]);
     expect(stdout).toContain('"verdict":"violation"');
-    expect(readFileSync(join(directory.path, 'junit.xml'), 'utf8').match(/<failure /g)).toHaveLength(1);
+    expect(
+      readFileSync(join(directory.path, 'junit.xml'), 'utf8').match(/classname="[^"]*(?<!\.promises)"[^>]*><failure /g),
+    ).toHaveLength(1);
   });
 });

@@ -17,6 +17,7 @@ test('a simulated finding is kept, accepted in a search, and reported once it is
 
   const known = await faultline(`campaign ${settings} --nemesis partition ${bug} --prune-passes --store known`);
   expect([known.code, known.stdout]).toEqual([0, expect.stringContaining('accepted stale in 1 run')]);
+  expect(known.stdout).toMatch(/^broken +reads see the latest write +accepted as known: stale$/m);
   expect(globSync('known/*/*/history.jsonl', { cwd: project })).not.toEqual([]);
 
   writeFileSync(path, readFileSync(path, 'utf8').replace(/bugs: .*/, 'bugs: []'));

@@ -42,6 +42,10 @@ test('the systems of a config are checked, and the JSON lists what was not tried
   const [lab, store] = systems;
   expect(lab.checks).toMatchObject([{ result: 'not-tried', message: expect.stringContaining('no start command') }]);
   expect(store.checks).toContainEqual({ check: 'an unwritten key reads as null', result: 'ok' });
+  expect(store.promises).toMatchObject([
+    { promise: 'reads see the latest write', state: 'not tested', why: 'by the workload register' },
+    { promise: 'nodes do not crash', state: 'not tested' },
+  ]);
   expect(store.notTried).toMatchObject([
     { kind: 'guarantee', names: expect.arrayContaining(['compare-and-set', 'transactions']) },
     { kind: 'fault', names: ['partition', 'link', 'faults at the leader', 'membership'] },

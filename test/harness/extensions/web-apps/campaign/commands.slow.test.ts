@@ -83,7 +83,9 @@ describe.runIf(canRun(group))('races as jobs', () => {
     const output = ['--store', at('campaign'), '--junit', at('junit.xml')];
     const done = await faultline('campaign', at('races.yaml'), ...config, ...output, '--queue', server.url);
     expect(done, done.stderr).toMatchObject({ code: 1, stdout: expect.stringContaining('faultline race lost') });
-    expect(readFileSync(at('junit.xml'), 'utf8')).toMatch(/tests="2" failures="1".*"locked none 1".*"lost none 1"/s);
+    expect(readFileSync(at('junit.xml'), 'utf8')).toMatch(
+      /tests="2" failures="1".*"locked none 1".*"lost none 1".*"requests do not race"[^>]*><failure/s,
+    );
 
     const refused = await faultline(...race('refused', '--record', `touch ${at('ran')}`, '--queue', server.url));
     expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining('with the same --record') });

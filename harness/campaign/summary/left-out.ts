@@ -1,16 +1,17 @@
-/** What a campaign has not tested, and how to test it. */
+/** The faults, workloads and situations that a campaign has left out, and how to test them. */
 
 import { faultNameIn, withoutDurations } from '../../../nemesis/fault-length.ts';
 import { splitFaults } from '../../../nemesis/fault-list.ts';
 import type { SkippedFault } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
+import { isPart } from '../record/gaps.ts';
 import type { CampaignRecord } from '../record/record.ts';
 import { judgedWorkloads } from '../record/workloads.ts';
 import { unreachedIn } from './reached.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
 import { injectionsIn, isDecided } from './totals.ts';
 
-export interface Untested {
+export interface Omission {
   readonly what: string;
   /** For a long `what`. */
   readonly brief?: string;
@@ -18,11 +19,11 @@ export interface Untested {
   readonly how: string;
 }
 
-export const describeUntested = ({ what, why, how }: Untested): string =>
+export const describeOmission = ({ what, why, how }: Omission): string =>
   `${what} (${why === undefined ? '' : `${why.replace(/\.$/, '')}; `}${how})`;
 
 /** The most important first. */
-export const untestedIn = (record: CampaignRecord): Untested[] => [
+export const leftOutOf = (record: CampaignRecord): Omission[] => [
   ...byReason(record.scope?.blind ?? []),
   ...runsWithoutTime(record),
   ...byReason(skippedInCampaign(record.runs)),
@@ -32,8 +33,8 @@ export const untestedIn = (record: CampaignRecord): Untested[] => [
   ...unreachedIn(record),
 ];
 
-export function byReason(skipped: readonly SkippedFault[]): Untested[] {
-  const groups = new Map<string, Untested>();
+export function byReason(skipped: readonly SkippedFault[]): Omission[] {
+  const groups = new Map<string, Omission>();
   for (const { name, reason: why, remedy: how } of skipped) {
     const earlier = groups.get(why + how);
     groups.set(why + how, { what: earlier === undefined ? name : `${earlier.what}, ${name}`, why, how });
@@ -41,13 +42,10 @@ export function byReason(skipped: readonly SkippedFault[]): Untested[] {
   return [...groups.values()];
 }
 
-/** The other shards may have what this one lacks. */
-const isPart = ({ sharding }: CampaignRecord): boolean => sharding !== undefined && sharding.here.length < sharding.of;
-
 const faultsOf = ({ nemesis }: { readonly nemesis: string }): string[] => splitFaults(nemesis).map(faultNameIn);
 
 /** Where the user has chosen the faults. */
-function unrequestedFaults(record: CampaignRecord): Untested[] {
+function unrequestedFaults(record: CampaignRecord): Omission[] {
   const runs = record.runs.filter((run) => isDecided(run) && run.reached?.faults !== undefined);
   if (record.scope !== undefined || record.crash !== undefined || isPart(record) || runs.length === 0) return [];
   const injections = injectionsIn(runs);
@@ -60,14 +58,14 @@ function unrequestedFaults(record: CampaignRecord): Untested[] {
   return missing.length === 0 ? [] : [{ what: missing.join(', '), how: `add --nemesis ${missing.join(',')}` }];
 }
 
-function runsWithoutTime(record: CampaignRecord): Untested[] {
+function runsWithoutTime(record: CampaignRecord): Omission[] {
   const done = record.runs.filter(isDecided).flatMap(({ nemesis }) => splitFaults(withoutDurations(nemesis)));
   const isDone = (fault: string): boolean => done.some((one) => one === fault || faultNameIn(one) === fault);
   const missing = isPart(record) ? [] : (record.scope?.ownRuns ?? []).filter((fault) => !isDone(fault));
   return missing.length === 0 ? [] : [{ what: missing.join(', '), how: 'search longer, with --for 1h' }];
 }
 
-function undrawnPairs(record: CampaignRecord): Untested[] {
+function undrawnPairs(record: CampaignRecord): Omission[] {
   if (isPart(record)) return [];
   const gaps = Object.entries(record.scope?.allowed ?? {}).flatMap(([workload, faults]) => {
     const own = judgedWorkloads(record).filter((run) => run.workload === workload && isDecided(run));
