@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { NodeStatus } from '../../system-under-test/contract/health.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { promisedBy, workloadsAsRun } from '../campaign/planning/promised.ts';
-import { promisedWorkloads, searchedWorkloads } from '../campaign/planning/searched-workloads.ts';
+import { searchedWorkloads } from '../campaign/planning/searched-workloads.ts';
 import { promisesBeforeSearch } from '../campaign/summary/promises.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
 import { defaultSystem } from '../config/default-system.ts';
@@ -143,10 +143,10 @@ function promisesOfSubject(
   { system, workload }: Subject,
   statuses: readonly NodeStatus[],
 ): PromiseResult[] {
-  const names = promisedWorkloads({ system: name });
+  const names = searchedWorkloads({ system: name });
   const chosen = workload === undefined || names.includes(workload.name) ? [] : [workload];
   const promised = promisedBy(system, [...workloadsAsRun(system, names), ...chosen], statuses);
-  return promisesBeforeSearch(promised, searchedWorkloads({ system: name }));
+  return promisesBeforeSearch(promised, names);
 }
 
 async function check(

@@ -13,7 +13,7 @@ import { atIsolation } from '../../workloads/isolation.ts';
 import { workloadsIn } from '../../workloads/sharing.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { Promised } from '../record/record.ts';
-import { promisedWorkloads } from './searched-workloads.ts';
+import { searchedWorkloads } from './searched-workloads.ts';
 
 /** `searched` names the workloads that a search may draw later. */
 export const promisedInPlans = (plans: readonly RunPlan[], searched: readonly string[]): Promised[] =>
@@ -29,7 +29,7 @@ export function workloadsOfPlans(plans: readonly RunPlan[], searched: readonly s
   const { system, options, request } = first;
   const isolation = plans.find((plan) => plan.request.isolation !== undefined)?.request.isolation;
   const names = new Set([
-    ...promisedWorkloads({ system: request.system, isolation, settings: { options: request.options } }),
+    ...searchedWorkloads({ system: request.system, isolation, settings: { options: request.options } }),
     ...searched,
     ...plans.flatMap((plan) => workloadsIn(plan.request.workload).slice(1)),
   ]);

@@ -23,21 +23,14 @@ const needingCurrentReads = ['deletes'];
 
 /** Those that the user has named, or else all that the system supports. The most common come first. */
 export function searchedWorkloads(overrides: CampaignOverrides): string[] {
-  const { system: name = defaults.system, settings } = overrides;
-  if (settings?.workloads !== undefined) return [...new Set(settings.workloads.flatMap(workloadsIn))];
-  const { reads } = declaredSystem(name);
-  const others = promisedWorkloads(overrides).filter((one) => !areWeak(reads) || !needingCurrentReads.includes(one));
-  return [...new Set([...matrixWorkloads(overrides), ...others])];
-}
-
-/** The workloads that test what the system's operations and fields promise. */
-export function promisedWorkloads(overrides: CampaignOverrides): string[] {
   const { system: name = defaults.system, settings, isolation } = overrides;
+  if (settings?.workloads !== undefined) return [...new Set(settings.workloads.flatMap(workloadsIn))];
   const system = declaredSystem(name);
   const isKnown = (workload: Workload): boolean =>
     ofBrokers.includes(workload.name) || requiredOperations(workload).every((f) => hasBuiltIn(system, f));
   const others = workloadsFor(system, { options: settings?.options, isolation })
     .filter(isKnown)
+    .filter((workload) => !areWeak(system.reads) || !needingCurrentReads.includes(workload.name))
     // A config may replace a workload with one of its own.
     .filter((workload) => !onlyByName.includes(workload.name) && workloadNamed(workload.name) === workload)
     .map((workload) => workload.name);

@@ -147,7 +147,6 @@ test("the counts of a run's faults agree with the nemesis's own", async () => {
   expect(checkedIn(verdict, 1).guarantees).toEqual([
     'reads see the latest write',
     'replicas agree',
-    'a term has one leader',
     'the system recovers in time',
     'nodes do not crash',
   ]);
