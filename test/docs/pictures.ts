@@ -49,13 +49,10 @@ async function simulated(session: Session): Promise<Picture[]> {
   writeFileSync(file, campaign);
   await faultline('campaign', file, '--seed', '1');
   const overview = await open(globSync(join(store, 'campaigns/2*/report.html'))[0]!);
-  // The path of a run has the temporary store and the time.
-  await overview.evaluate(`for (const word of document.querySelectorAll('.command span'))
-    word.textContent = word.textContent.replace(/^.*\\/([^/]+)\\/\\d{8}T[^/]+$/, 'store/$1/…');`);
 
   return [
     ...(await ofRun(session, run, ['report', 'timeline'])),
-    await capture('campaign', overview, '[aria-labelledby=failures]', '[aria-labelledby=cells]'),
+    await capture('campaign', overview, '[aria-labelledby=promises]', '[aria-labelledby=cells]'),
     await served(store, overview),
     ...(await ofRun(session, tutorialRun(store), ['carts', 'carts-timeline'])),
   ];

@@ -64,7 +64,7 @@ describe.skipIf(noBrowser !== undefined)(`the overview page ${noBrowser ?? ''}`,
       const path = await pageOf(campaignOf(runs));
       ({ page, complaints } = await openReport(browser, path));
       expect(await textOf('h1')).toBe('2 of 4 runs failed');
-      expect(await page.locator('h2').allInnerTexts()).toEqual(['Findings', 'Workloads and faults']);
+      expect(await page.locator('h2').allInnerTexts()).toEqual(['Findings', 'Promises', 'Workloads and faults']);
       expect(await textOf('table.coverage thead')).toBe('Workload no faults partition clock kill pause');
       expect(await textOf('table.coverage tbody tr')).toBe('register passed not tested not tested failed not tested');
       expect(await page.locator('.coverage .failed a.run-dot').count()).toBe(3);
