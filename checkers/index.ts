@@ -63,6 +63,7 @@ export { log } from './properties/queues/log.ts';
 export { queue } from './properties/queues/queue.ts';
 export { queueOrder } from './properties/queues/queue-order.ts';
 export { type QueueOptions, totalQueue } from './properties/queues/total-queue.ts';
+export { type ConvergentOptions, convergent } from './properties/registers/convergent.ts';
 export { causal } from './properties/sessions/causal.ts';
 export { causalReverse } from './properties/sessions/causal-reverse.ts';
 export {

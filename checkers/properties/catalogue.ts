@@ -25,6 +25,7 @@ import { log } from './queues/log.ts';
 import { queue } from './queues/queue.ts';
 import { queueOrder } from './queues/queue-order.ts';
 import { totalQueue } from './queues/total-queue.ts';
+import { convergent } from './registers/convergent.ts';
 import { causal } from './sessions/causal.ts';
 import { causalReverse } from './sessions/causal-reverse.ts';
 import { monotonicReads, monotonicWrites, readYourWrites, writesFollowReads } from './sessions/session-guarantees.ts';
@@ -57,6 +58,8 @@ const entries: readonly Entry[] = [
   { create: gSet, takes: ['linearizable'] },
   { create: ({ initial = [] }) => totalQueue({ initial: elementsOf(initial) }), takes: ['initial'] },
   { create: deletedKeys },
+  { create: () => convergent() },
+  { create: () => convergent({ siblings: true }) },
   { create: listings },
   { create: queue },
   { create: queueOrder },

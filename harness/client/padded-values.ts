@@ -60,6 +60,7 @@ const quotedLength = 24;
 /** A damaged value becomes a description, which no client has written. */
 export function unpadded(read: Value, key: Value | undefined, maxBytes: number): Value {
   if (read === null) return read;
+  if (Array.isArray(read) && read.length > 1) return read.map((sibling) => unpadded(sibling, key, maxBytes));
   const text = typeof read === 'string' ? read : JSON.stringify(read);
   const number = Number(/^v(\d{1,15})x/.exec(text)?.[1]);
   if (Number.isNaN(number))

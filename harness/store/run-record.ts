@@ -153,6 +153,8 @@ export const runRecordSchema = z.object({
   isolation: z.string().exactOptional(),
   /** What reads had to guarantee, if the system declared it. */
   reads: z.enum(['linearizable', 'sequential', 'eventual']).exactOptional(),
+  /** What writes had to guarantee, if the system declared it. */
+  writes: z.enum(['linearizable', 'convergent', 'siblings']).exactOptional(),
   /** ISO 8601, the harness's wall clock. */
   startedAt: z.string(),
   /** The ID of the run's campaign, which is its start time: `20261222T152601.053Z`. */

@@ -1,5 +1,6 @@
 import { linearizable } from '../../checkers/linearizability/checker.ts';
 import { integer } from '../support/random.ts';
+import { registerChecks, winnerAssumptions } from './convergent-writes.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import { weakRegisterCheckers } from './weak-reads.ts';
@@ -18,7 +19,8 @@ export const archive: Workload = {
   name: 'archive',
   summary: 'write many registers, rarely update them and read them much later; linearizable per key',
   operations: ['read', 'write'],
-  traits: { weakReadCheckers: weakRegisterCheckers },
+  traits: { weakReadCheckers: weakRegisterCheckers, convergentChecks: registerChecks },
+  assumptions: winnerAssumptions,
   clients: 'in-process',
   sessions: false,
   attempts: 1,

@@ -1,6 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { deletedKeys } from '../../checkers/properties/sets/deleted-keys.ts';
 import { integer, pick, type Random } from '../support/random.ts';
+import { sameChecks, winnerAssumptions } from './convergent-writes.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import { convergenceMs } from './lost-keys.ts';
@@ -14,6 +15,9 @@ export const deletes: Workload = {
   name: 'deletes',
   summary: 'write keys and delete some of them later; eventually, no node has a deleted key or lacks another',
   operations: ['read', 'write', 'delete'],
+  // Its checker allows stale reads, but the run must wait for weak replicas to converge.
+  traits: { weakReadCheckers: (workload) => [...workload.checkers()], convergentChecks: sameChecks },
+  assumptions: winnerAssumptions,
   options: {
     'settle-ms': {
       summary: 'how long the nodes get to converge before the final reads, in milliseconds',

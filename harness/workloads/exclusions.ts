@@ -6,7 +6,7 @@ import { forbids, isolationNamed, isolationNames } from '../../checkers/transact
 import { withParts } from '../../nemesis/parse-nemesis.ts';
 import type { KnownLimit } from '../../system-under-test/contract/known-limit.ts';
 import { clusterSizes } from '../../system-under-test/contract/nodes.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
+import { areConvergent, type System } from '../../system-under-test/contract/system.ts';
 import { setting } from '../support/settings.ts';
 import { type Obstacle, obstacleTo, obstacleToFastClocks, type PlannedCluster } from './fault-obstacles.ts';
 import { applicableLimits, isLimitOfFault } from './known-limits.ts';
@@ -80,8 +80,9 @@ const needsNoFault = ({ faults }: KnownLimit): boolean => faults.length === 0;
 
 function ofWorkload(workload: Workload, context: RunContext): Exclusion | undefined {
   const { system } = context;
-  const weakReads = whyUnsuitable(workload, system);
-  if (weakReads !== undefined) return notPromised(weakReads, "remove 'reads' if they are linearizable");
+  const tooWeak = whyUnsuitable(workload, system);
+  const field = areConvergent(system.writes) ? 'writes' : 'reads';
+  if (tooWeak !== undefined) return notPromised(tooWeak, `remove '${field}' if they are linearizable`);
   // With default options: a user who sets one beyond a limit wants to see the anomaly.
   const limit = applicableLimits(system, workload.name, {}).find(needsNoFault);
   const reason =

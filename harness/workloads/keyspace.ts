@@ -1,6 +1,7 @@
 import { linearizable } from '../../checkers/linearizability/checker.ts';
 import { hasOwnDelete } from '../../system-under-test/contract/system.ts';
 import { integer } from '../support/random.ts';
+import { registerChecks, winnerAssumptions } from './convergent-writes.ts';
 import { finalReads } from './final-reads.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
 import { paddingOf, valueBytesOption } from './value-bytes.ts';
@@ -21,7 +22,8 @@ export const keyspace: Workload = {
     'write thousands of keys, overwrite or delete old ones, and read them again at every node; linearizable per key',
   operations: ['read', 'write'],
   occasional: ['delete'],
-  traits: { weakReadCheckers: weakRegisterCheckers },
+  traits: { weakReadCheckers: weakRegisterCheckers, convergentChecks: registerChecks },
+  assumptions: winnerAssumptions,
   options: { 'value-bytes': valueBytesOption },
   configured(options, system) {
     // As in `register`.

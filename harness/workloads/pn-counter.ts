@@ -1,5 +1,6 @@
 import { pnCounter } from '../../checkers/properties/counters/pn-counter.ts';
 import { integer } from '../support/random.ts';
+import { sameChecks } from './convergent-writes.ts';
 import { finalReads } from './final-reads.ts';
 import { each, perKey } from './generator/combinators.ts';
 import { overlapping } from './situations/overlaps.ts';
@@ -18,6 +19,7 @@ export const pnCounterWorkload: Workload = {
   summary: 'add to and subtract from counters; every node eventually returns the sum',
   operations: ['add', 'read'],
   situations: [overlapping('concurrent additions to one counter', ['add'])],
+  traits: { convergentChecks: sameChecks },
   object: 'counter',
   clients: 'in-process',
   sessions: false,

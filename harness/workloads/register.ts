@@ -1,7 +1,9 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { linearizable } from '../../checkers/linearizability/checker.ts';
-import { hasOwnDelete } from '../../system-under-test/contract/system.ts';
+import { areConvergent, hasOwnDelete } from '../../system-under-test/contract/system.ts';
 import { defined } from '../support/defined.ts';
+import { conflictContests } from './conflict-contests.ts';
+import { contestedRegisterChecks, winnerAssumptions } from './convergent-writes.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import { withContests } from './generator/contests.ts';
@@ -23,7 +25,13 @@ export const register: Workload = {
   summary:
     'read, write, compare-and-set and delete registers, with clients that race for each condition; linearizable per key',
   operations: ['read', 'write', 'cas'],
-  traits: { exposesStaleLeader: true, isBasic: true, weakReadCheckers: weakRegisterCheckers },
+  traits: {
+    exposesStaleLeader: true,
+    isBasic: true,
+    weakReadCheckers: weakRegisterCheckers,
+    convergentChecks: contestedRegisterChecks,
+  },
+  assumptions: winnerAssumptions,
   optional: ['cas'],
   occasional: ['delete', 'compare-and-delete'],
   clients: 'in-process',
@@ -40,7 +48,7 @@ export const register: Workload = {
     'value-bytes': valueBytesOption,
   },
   configured(options, system) {
-    const { operations, reads, reusesVersions } = system;
+    const { operations, reads, writes, reusesVersions } = system;
     const has = (name: string): boolean => Object.hasOwn(operations, name);
     // The checkers for stale reads take a missing key for one that was never written.
     const mayDelete = !areWeak(reads) && !hasOwnDelete(system);
@@ -50,7 +58,8 @@ export const register: Workload = {
       compareAndDelete: mayDelete && has('compare-and-delete'),
       recreate: !reusesVersions,
     };
-    const load = loadWith(features, Number(options.keys ?? activeKeys));
+    const active = Number(options.keys ?? activeKeys);
+    const load = areConvergent(writes) ? loadWithConflicts(features, active) : loadWith(features, active);
     return { load, situations: registerSituations(features), ...paddingOf(options) };
   },
   situations: registerSituations({ cas: true, delete: true, compareAndDelete: true, recreate: true }),
@@ -69,8 +78,7 @@ const onlyReads = (worker: number, workers: number): boolean => worker >= worker
 
 function loadWith(features: RegisterFeatures, active = activeKeys): Workload['load'] {
   return (series = '') => {
-    const start = (number: number): Generator => registerKey(`r${series}${number}`, 1, null);
-    const steady = perKey({ active, operationsPerKey, start });
+    const steady = steadyLoad(series, active);
     if (!features.cas && !features.delete && !features.compareAndDelete) return steady;
     return withContests(steady, {
       scripts: registerContests(`r${series}x`, features),
@@ -80,6 +88,17 @@ function loadWith(features: RegisterFeatures, active = activeKeys): Workload['lo
     });
   };
 }
+
+function loadWithConflicts({ cas }: RegisterFeatures, active: number): Workload['load'] {
+  return (series = '', nodes = []) =>
+    withContests(steadyLoad(series, active), {
+      scripts: conflictContests(`r${series}x`, nodes, cas),
+      backgroundRatio: 1,
+    });
+}
+
+const steadyLoad = (series: string, active: number): Generator =>
+  perKey({ active, operationsPerKey, start: (number) => registerKey(`r${series}${number}`, 1, null) });
 
 /** `next` is the next value to write. `seen` is the register's last known value, so that some swaps succeed. */
 function registerKey(key: string, next: number, seen: Value): Generator {
@@ -97,7 +116,8 @@ function registerKey(key: string, next: number, seen: Value): Generator {
     update(completed) {
       if (completed.operation.key !== key) return this;
       const now = valueAfter(completed);
-      return now === undefined ? this : registerKey(key, next, now);
+      // A swap cannot name several siblings.
+      return now === undefined || Array.isArray(now) ? this : registerKey(key, next, now);
     },
   };
 }

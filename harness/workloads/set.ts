@@ -1,6 +1,7 @@
 import { causalReverse } from '../../checkers/properties/sessions/causal-reverse.ts';
 import { setFull } from '../../checkers/properties/sets/set-full.ts';
 import { withAdditionRaces } from './addition-contests.ts';
+import { sameChecks } from './convergent-writes.ts';
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Generator } from './generator/generator.ts';
@@ -23,7 +24,7 @@ export const set: Workload = {
   summary:
     'add unique elements to rotating sets and read them whole; no lost, stale, duplicate, phantom or reordered elements',
   operations: ['add', 'read'],
-  traits: { showsEveryLoss: true, isBasic: true, weakReadCheckers: weakSetCheckers },
+  traits: { showsEveryLoss: true, isBasic: true, weakReadCheckers: weakSetCheckers, convergentChecks: sameChecks },
   object: 'set',
   clients: 'in-process',
   sessions: false,

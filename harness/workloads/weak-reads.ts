@@ -5,7 +5,7 @@ import { causalReverse } from '../../checkers/properties/sessions/causal-reverse
 import { monotonicReads, readYourWrites } from '../../checkers/properties/sessions/session-guarantees.ts';
 import { orderedReads, writtenValues } from '../../checkers/properties/sessions/stale-registers.ts';
 import { setFull } from '../../checkers/properties/sets/set-full.ts';
-import type { ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
+import { areConvergent, type ReadGuarantee, type System } from '../../system-under-test/contract/system.ts';
 import { withLoadReadsFailed } from './load-reads.ts';
 import { convergenceMs } from './lost-keys.ts';
 import type { WeakReads, Workload } from './workload.ts';
@@ -34,11 +34,14 @@ const weakReadCheckersOf = ({ isOwn, protocol, traits }: Workload) =>
 export const hasWeakChecks = (workload: Workload, reads: ReadGuarantee | undefined): boolean =>
   areWeak(reads) && weakReadCheckersOf(workload) !== undefined;
 
-/** Why the workload cannot test a system with these reads; undefined if it can. */
+/** Why the workload cannot test a system with these reads and writes; undefined if it can. */
 export function whyUnsuitable(
-  { name, isOwn, traits, object }: Workload,
-  { reads, operations }: Pick<System, 'reads' | 'operations'>,
+  { name, isOwn, traits, object, fromSystem }: Workload,
+  { reads, writes, operations }: Pick<System, 'reads' | 'writes' | 'operations'>,
 ): string | undefined {
+  const isUsers = isOwn || fromSystem !== undefined;
+  if (areConvergent(writes) && !isUsers && traits?.convergentChecks === undefined)
+    return `workload '${name}' needs stronger writes than the system's 'writes: ${writes}'`;
   // Locks without a protected resource are tested without any read.
   const hasReads = object !== 'lease' || Object.hasOwn(operations, 'lease-read');
   return areWeak(reads) && hasReads && !isOwn && traits?.unsuitableReads?.includes(reads)
@@ -47,15 +50,15 @@ export function whyUnsuitable(
 }
 
 /**
- * The workload with the checkers that hold for these reads. The replicas get `settleMs` to converge before the final
- * reads, which must be current.
+ * The workload with the checkers that hold for these reads. The replicas get `boundMs` to converge before the final
+ * reads, which must be current, but at least the workload's own time.
  */
-export function atReads(workload: Workload, reads: ReadGuarantee | undefined, settleMs = convergenceMs): Workload {
+export function atReads(workload: Workload, reads: ReadGuarantee | undefined, boundMs?: number): Workload {
   const weakReadCheckers = weakReadCheckersOf(workload);
   if (!areWeak(reads) || weakReadCheckers === undefined) return workload;
   return {
     ...workload,
-    settleMs,
+    settleMs: Math.max(boundMs ?? workload.settleMs ?? convergenceMs, workload.settleMs ?? 0),
     alwaysSettles: true,
     checkers: () => weakReadCheckers(workload, reads),
   };

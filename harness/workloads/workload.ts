@@ -7,7 +7,7 @@ import type { Value } from '../../checkers/history/operation.ts';
 import type { Anomaly } from '../../checkers/transactions/isolation.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
-import type { ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
+import type { ConvergentWrites, ReadGuarantee, System } from '../../system-under-test/contract/system.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { MessageProtocol } from './message-protocol.ts';
 import type { Situation } from './situations/situation.ts';
@@ -18,6 +18,8 @@ export interface Generators {
 }
 
 export type WeakReads = Exclude<ReadGuarantee, 'linearizable'>;
+
+export type ConvergentChecks = (writes: ConvergentWrites) => Partial<Pick<Workload, 'checkers' | 'situations'>>;
 
 /** How the harness selects and adapts a built-in workload. */
 interface WorkloadTraits {
@@ -33,6 +35,8 @@ interface WorkloadTraits {
   readonly unsuitableReads?: readonly WeakReads[];
   /** Replaces `checkers` on a system whose reads may be stale. */
   readonly weakReadCheckers?: (workload: Workload, reads: WeakReads) => Checker[];
+  /** What changes on a system that resolves conflicts. Without this trait, the workload cannot test one. */
+  readonly convergentChecks?: ConvergentChecks;
 }
 
 /** The conditions without which a correct system may fail a workload's checks. See `exclusionOf`. */
@@ -62,13 +66,13 @@ export interface Workload {
     options: Readonly<Record<string, string>>,
     system: Pick<
       System,
-      'operations' | 'ownOperationNames' | 'guarantees' | 'leases' | 'speed' | 'reads' | 'reusesVersions'
+      'operations' | 'ownOperationNames' | 'guarantees' | 'leases' | 'speed' | 'reads' | 'writes' | 'reusesVersions'
     >,
   ): Generators & Pick<Workload, 'settleMs' | 'leaseMs' | 'situations' | 'valueBytes' | 'recordedOperation'>;
   /** Present if the system's field of the same name defines the load. Undefined for a system without it. @internal */
   readonly fromSystem?: (system: System) => Workload | undefined;
   /** A user's copy inherits them. @internal */
-  readonly assumptions?: (system: Pick<System, 'operations' | 'application'>) => Assumptions;
+  readonly assumptions?: (system: Pick<System, 'operations' | 'application' | 'writes'>) => Assumptions;
   /** What the load exists to bring about. `configured` may select among them. @internal */
   readonly situations?: readonly Situation[];
   /** States what it leaves unchecked. A pass has this as a note, and then need not read every key back. */

@@ -37,6 +37,13 @@ export const allowableDoubts = [
 export const readGuarantees = ['linearizable', 'sequential', 'eventual'] as const;
 export type ReadGuarantee = (typeof readGuarantees)[number];
 
+export const writeGuarantees = ['linearizable', 'convergent', 'siblings'] as const;
+export type WriteGuarantee = (typeof writeGuarantees)[number];
+export type ConvergentWrites = Exclude<WriteGuarantee, 'linearizable'>;
+
+export const areConvergent = (writes: WriteGuarantee | undefined): writes is ConvergentWrites =>
+  writes !== undefined && writes !== 'linearizable';
+
 /**
  * The harness's whole interface to a system: operations, health checks and optional capabilities. Omitting a capability
  * only makes the faults or environments that need it unavailable.
@@ -60,6 +67,8 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly isolation?: string;
   /** What its reads outside of transactions guarantee. Default: `linearizable`. */
   readonly reads?: ReadGuarantee;
+  /** How it treats concurrent writes of one key. Default: `linearizable`. The others need `reads: 'eventual'`. */
+  readonly writes?: WriteGuarantee;
   readonly logPatterns?: LogPatterns;
   /** The kinds of doubt that are normal for this system, and do not keep a run from passing. */
   readonly allowDoubts?: readonly (typeof allowableDoubts)[number][];

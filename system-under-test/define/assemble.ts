@@ -6,7 +6,7 @@ import type { Progress } from '../contract/health.ts';
 import type { Signing } from '../contract/http.ts';
 import { withUnknowns } from '../contract/leases.ts';
 import type { StartSteps } from '../contract/start-steps.ts';
-import type { ClientClock, System } from '../contract/system.ts';
+import { areConvergent, type ClientClock, type System } from '../contract/system.ts';
 import { compileAdmin } from './actions/admin.ts';
 import { compileMembers } from './actions/members.ts';
 import { compileStartSteps, hasStartSteps, savedSecretNames } from './actions/start-steps.ts';
@@ -20,6 +20,7 @@ import { echoProbe, healthWithRoles } from './roles.ts';
 import { RunSecrets } from './run-secrets.ts';
 import { hidingPasswords } from './services.ts';
 import { compileSetup, newScope, requireDistinctNames, withSetup } from './setup/setup.ts';
+import { unwrappingSiblings } from './siblings.ts';
 import type { Source } from './source.ts';
 import { hasLoad, type SystemFields } from './system-fields.ts';
 import { type Definition, declaredTopology } from './validate-definition.ts';
@@ -82,7 +83,10 @@ export function assemble(
   const adminFor = compileAdmin(definition, declared, compiler);
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
   const leases = withUnknowns(definition.leases, definition.operations);
-  const { reads, logErrors, logEvents, allowDoubts, excludeFaults = [], ownOperations = {} } = definition;
+  const { writes, logErrors, logEvents, allowDoubts, excludeFaults = [], ownOperations = {} } = definition;
+  const { reads = areConvergent(writes) ? 'eventual' : undefined } = definition;
+  if (areConvergent(writes) && reads !== 'eventual')
+    throw source.error(['reads'], `expected eventual, which 'writes: ${writes}' implies, got ${reads}`);
   const knownLimits = excludeFaults.map((fault) => ({
     faults: [fault],
     why: `The system does not claim to survive '${fault}'.`,
@@ -107,6 +111,7 @@ export function assemble(
       redact: secrets.redact,
     };
     const clients = hidingPasswords({ ...own, ...hiding }, definition.roles, givenSecrets);
+    const { read } = clients.operations;
     const emptyScope = () => newScope(globals, setting.scope, redact);
     const scope = emptyScope();
     const parts: Partial<System> = Object.assign({}, ...addedFor.map((partsFor) => partsFor(scope, emptyScope)));
@@ -118,12 +123,17 @@ export function assemble(
       bugs: [],
       ...clients,
       ...parts,
-      operations: { ...withQuietRelease(clients.operations, leases), ...parts.operations },
+      operations: {
+        ...withQuietRelease(clients.operations, leases),
+        ...(writes === 'siblings' && read && { read: unwrappingSiblings(read) }),
+        ...parts.operations,
+      },
       ...withSetup(clients.setUp, definition, setUp, scope),
       ...(processes && { processes }),
       health: { ...health, ...(progress && { progress }) },
       ...(topology && { topology, ...echoProbe }),
       ...(reads && { reads }),
+      ...(writes && { writes }),
       logPatterns: { errors: logErrors, events: logEvents },
       ...(allowDoubts && { allowDoubts }),
       ...(knownLimits.length > 0 && { knownLimits }),

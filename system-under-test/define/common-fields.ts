@@ -6,7 +6,7 @@ import { methods, requestMethods } from '../contract/http.ts';
 import { optInFaults } from '../contract/known-limit.ts';
 import { parseMemoryMs } from '../contract/request-ids.ts';
 import { serviceKinds } from '../contract/service.ts';
-import { allowableDoubts, readGuarantees } from '../contract/system.ts';
+import { allowableDoubts, readGuarantees, writeGuarantees } from '../contract/system.ts';
 import { defaultWatchWithinMs, maxWatchWithinMs } from '../contract/watch.ts';
 import { composeSchema, sshSchema } from './existing-cluster.ts';
 import { fields } from './source.ts';
@@ -235,6 +235,12 @@ export const commonFields = {
     .enum(readGuarantees, `expected one of ${readGuarantees.join(', ')}`)
     .optional()
     .describe('what reads outside of transactions guarantee; default: linearizable'),
+  writes: z
+    .enum(writeGuarantees, `expected one of ${writeGuarantees.join(', ')}`)
+    .optional()
+    .describe(
+      'whether concurrent writes of a key are ordered, conflict until one wins, or are all kept; the last two imply eventual reads; default: linearizable',
+    ),
   progress: fields({
     within: duration
       .optional()

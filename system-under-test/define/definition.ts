@@ -391,6 +391,11 @@ interface SystemParts<Client, Role extends string> {
   /** What reads outside of transactions guarantee. Default: `'linearizable'`. */
   readonly reads?: 'linearizable' | 'sequential' | 'eventual';
   /**
+   * `'convergent'`: concurrent writes of a key may conflict, and the replicas later agree on one. `'siblings'`: they keep
+   * all, and `read` returns them as a list. Both imply eventual reads. Default: `'linearizable'`.
+   */
+  readonly writes?: 'linearizable' | 'convergent' | 'siblings';
+  /**
    * When the system must be available. `within`, as in `'10s'`, is how soon healthy nodes must serve and a healed node
    * must catch up. `needs` is the nodes that must be healthy and connected; a list has names of nodes or roles.
    */

@@ -116,6 +116,7 @@ const optionalFields = {
   requestTimeout: true,
   silence: true,
   reads: true,
+  writes: true,
   progress: true,
   logErrors: true,
   logEvents: true,

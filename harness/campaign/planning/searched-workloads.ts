@@ -5,7 +5,6 @@ import { defaults } from '../../run/plan.ts';
 import { requiredOperations, workloadNamed, workloadsFor } from '../../workloads/catalogue.ts';
 import { allowsFault, exclusionOf } from '../../workloads/exclusions.ts';
 import { canHaveCompanions, canShare, workloadsIn } from '../../workloads/sharing.ts';
-import { areWeak } from '../../workloads/weak-reads.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { CampaignOverrides } from './campaign-file.ts';
 import { matrixWorkloads } from './default-matrix.ts';
@@ -18,8 +17,6 @@ const ofBrokers = ['queue', 'log'];
  * gets, and `set` finds the same bugs.
  */
 const onlyByName = ['pn-counter', 'sessions'];
-/** It gives the replicas a fixed time, so a correct system with weak reads can fail it. */
-const needingCurrentReads = ['deletes'];
 
 /** Those that the user has named, or else all that the system supports. The most common come first. */
 export function searchedWorkloads(overrides: CampaignOverrides): string[] {
@@ -30,7 +27,6 @@ export function searchedWorkloads(overrides: CampaignOverrides): string[] {
     ofBrokers.includes(workload.name) || requiredOperations(workload).every((f) => hasBuiltIn(system, f));
   const others = workloadsFor(system, { options: settings?.options, isolation })
     .filter(isKnown)
-    .filter((workload) => !areWeak(system.reads) || !needingCurrentReads.includes(workload.name))
     // A config may replace a workload with one of its own.
     .filter((workload) => !onlyByName.includes(workload.name) && workloadNamed(workload.name) === workload)
     .map((workload) => workload.name);

@@ -48,14 +48,13 @@ export async function checksOfRun(path: string, isolation?: string): Promise<rea
       `${path}: requires --model or --workload, since there is no readable ${files.run} next to it; see faultline list models`,
     );
   const { atIsolation } = await import('../../workloads/isolation.ts');
-  const { atReads } = await import('../../workloads/weak-reads.ts');
   const names = await readdir(directory);
   const { workloads } = await import('../../workloads/built-in.ts');
   const fileOf = ({ name }: Workload): string => files.ofCompanion(name, files.history);
   const companions = workloads.filter((one) => names.includes(fileOf(one)));
   const companion = companions.find((one) => fileOf(one) === basename(path));
   if (companion !== undefined) return await checksOfCompanion(companion, run.record, isolation);
-  const promised = atReads(await workloadOf(run.record, directory), run.record.reads);
+  const promised = await asPromised(await workloadOf(run.record, directory), run.record);
   const workload = atIsolation(promised, isolation ?? run.record.isolation);
   const open = companions.filter(({ name }) => !isSettled(name, run.record)).map(fileOf);
   const reminders = open.length === 0 ? [] : [reminderOf(open)];
@@ -68,15 +67,20 @@ async function checksOfCompanion(
   run: RunRecord,
   isolation?: string,
 ): Promise<readonly PropertyCheck[]> {
-  const [{ atIsolation, isolationOf }, { atReads }, { workloadCoverage }] = await Promise.all([
+  const [{ atIsolation, isolationOf }, { workloadCoverage }] = await Promise.all([
     import('../../workloads/isolation.ts'),
-    import('../../workloads/weak-reads.ts'),
     import('../../run/verdict/workload-coverage.ts'),
   ]);
   if (isolation === undefined && isolationOf(named) !== undefined)
     throw new UsageError(`the history of the companion '${named.name}' requires --isolation, with the system's level`);
-  const workload = atIsolation(atReads(named, run.reads), isolation);
+  const workload = atIsolation(await asPromised(named, run), isolation);
   return await checksOf(workload, [workloadCoverage(workload)]);
+}
+
+async function asPromised(workload: Workload, { reads, writes }: RunRecord): Promise<Workload> {
+  const { atReads } = await import('../../workloads/weak-reads.ts');
+  const { atWrites } = await import('../../workloads/convergent-writes.ts');
+  return atWrites(atReads(workload, reads), writes);
 }
 
 /** False if the companion had a problem, or the run ended before its check. */

@@ -4,19 +4,20 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import type { RunPlan, RunRequest } from '../../config/request.ts';
 import { UsageError } from '../../support/errors.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
+import { atWrites } from '../../workloads/convergent-writes.ts';
 import { isolationOf, levelNamed } from '../../workloads/isolation.ts';
 import { workloadsIn } from '../../workloads/sharing.ts';
 import { atReads, whyUnsuitable } from '../../workloads/weak-reads.ts';
 import type { Workload } from '../../workloads/workload.ts';
 
-/** The workload with the system's request timeout, and the checkers for its reads. @throws UsageError */
+/** The workload with the system's request timeout, and the checkers for its reads and writes. @throws UsageError */
 export function withGuaranteesOf(system: System, options: RunPlan['options'], workload: Workload): Workload {
-  const { requestTimeoutMs, reads, health } = system;
+  const { requestTimeoutMs, reads, writes, health } = system;
   const why = whyUnsuitable(workload, system);
   if (why !== undefined) throw new UsageError(why);
   const boundMs = health.progress?.withinMs?.(options);
   // Fast clocks do not speed up the copying of data, so replicas get their whole time before the final reads.
-  const promised = atReads(workload, reads, boundMs && boundMs * (system.speed ?? 1));
+  const promised = atWrites(atReads(workload, reads, boundMs && boundMs * (system.speed ?? 1)), writes);
   return requestTimeoutMs === undefined ? promised : { ...promised, timeoutMs: requestTimeoutMs };
 }
 

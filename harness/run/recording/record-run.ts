@@ -52,6 +52,7 @@ export function recordOf(state: RunState): RunRecord {
     options: withoutSecrets({ ...plan.options, ...plan.workloadOptions }),
     ...(plan.isolation === undefined ? {} : { isolation: plan.isolation }),
     ...(plan.system.reads && { reads: plan.system.reads }),
+    ...(plan.system.writes && { writes: plan.system.writes }),
     startedAt: startedAt.toISOString(),
     ...(campaign === undefined ? {} : { campaign }),
     command: [...(command ?? commandOf(plan))],

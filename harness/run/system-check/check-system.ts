@@ -5,7 +5,7 @@
 
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { chosenSize } from '../../../system-under-test/contract/nodes.ts';
-import { offersOperation, type System } from '../../../system-under-test/contract/system.ts';
+import { areConvergent, offersOperation, type System } from '../../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
 import { sendOnce } from '../../client/send-once.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
@@ -291,7 +291,9 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
     await check('a write that gets HTTP 504 (timeout) counts as unknown, not as ok or failed', () =>
       timeoutsAreUnknown(trial),
     );
-  for (const { needs, shows, perform } of experiments) if (offers(needs)) await check(shows, () => perform(trial));
+  const mayConflict = areConvergent(system.writes);
+  for (const { needs, shows, perform, needsLinearizableWrites } of experiments)
+    if (offers(needs) && !(mayConflict && needsLinearizableWrites)) await check(shows, () => perform(trial));
   if (system.requestIds?.operations?.length)
     await check('a request that is sent again with its id takes effect once', () => checkRequestIds(trial));
   if (trial.stale !== undefined) onFinding({ shows: 'replicas catch up', mistake: undefined, note: trial.stale });
@@ -311,7 +313,7 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
     'a write to a dead node fails, and one to a paused node is unknown',
     async () => whyExcluded(system, 'kill', 'pause') ?? deadAndPausedNodes(trial, running, options.time),
   );
-  if (system.topology === undefined && trial.nodes.length > 1)
+  if (system.topology === undefined && trial.nodes.length > 1 && !mayConflict)
     await check(
       'a write without a majority is unknown',
       async () => whyExcluded(system, 'pause') ?? lostMajorityIsUnknown(trial, running),

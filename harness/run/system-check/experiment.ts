@@ -396,6 +396,7 @@ function brief(value: unknown): string {
 export interface Experiment {
   readonly needs: readonly string[];
   readonly shows: string;
+  readonly needsLinearizableWrites?: true;
   /** Resolves to an optional note. @throws SystemFileError for the first failed expectation */
   readonly perform: (trial: Trial) => Promise<string | undefined> | Promise<void>;
 }

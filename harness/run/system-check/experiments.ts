@@ -76,6 +76,7 @@ export const experiments: readonly Experiment[] = [
   {
     needs: ['read', 'cas'],
     shows: 'no two of ten concurrent swaps replace the same value',
+    needsLinearizableWrites: true,
     async perform(trial) {
       const key = trial.key('contended');
       await trial.expect(['cas', key, [null, 0]], { result: true }, 'this key was never written');
@@ -146,6 +147,7 @@ export const experiments: readonly Experiment[] = [
   {
     needs: ['counter-add', 'counter-read'],
     shows: 'a counter adds up',
+    needsLinearizableWrites: true,
     async perform(trial) {
       await trial.expect(['counter-read', trial.key('counter')], { value: 0 }, 'nothing was added, so it must be 0');
       await trial.expect(['counter-add', trial.key('counter'), 5], { result: 5 }, 'the total is 0 + 5');

@@ -4,11 +4,12 @@ import { incidentIn } from '../../store/observations.ts';
 import type { Finding } from '../../store/run-record.ts';
 import { counted, seconds } from '../../support/format.ts';
 import { nsPerSecond } from '../../support/time.ts';
+import { timestampReason } from '../../workloads/convergent-writes.ts';
 import { type Grant, maxLengthNs, shortenedLeases } from '../../workloads/grants.ts';
 import { hasPrefix, longPrefix } from '../../workloads/lease-moves.ts';
 import { excusing } from './conclude.ts';
 import { violationWithout } from './disputed-keys.ts';
-import { hasActionIn, type RecordedRun } from './recorded-run.ts';
+import { hasActionIn, type RecordedRun, timedActions } from './recorded-run.ts';
 
 interface BrokenAssumption {
   readonly cause: string;
@@ -27,7 +28,7 @@ export function unlessAssumed(run: RecordedRun, findings: readonly Finding[]): F
     return excusing(cause, [finding]);
   };
   if (findings.every(({ verdict }) => verdict !== 'violation')) return [...findings];
-  return [cappedLeases, separateCopies, oldData]
+  return [cappedLeases, separateCopies, oldData, wrongClocks]
     .flatMap((find) => find(run) ?? [])
     .reduce((rest, broken) => rest.flatMap((finding) => recheck(broken, finding)), [...findings]);
 }
@@ -35,6 +36,17 @@ export function unlessAssumed(run: RecordedRun, findings: readonly Finding[]): F
 function oldData({ observations }: RecordedRun): BrokenAssumption | undefined {
   const incident = incidentIn(observations, 'old-data');
   return incident && { cause: incident.what, parts: [] };
+}
+
+/** Only the reads of the load prove that one write followed another, so the rest of the history needs no clock. */
+function wrongClocks(recordedRun: RecordedRun): BrokenAssumption | undefined {
+  const { history, run } = recordedRun;
+  if (run.writes !== 'convergent') return undefined;
+  if (!timedActions(recordedRun).some(({ kind }) => kind === 'step-clock' || kind === 'bend-clocks')) return undefined;
+  return {
+    cause: `a clock was wrong, and ${timestampReason}`,
+    parts: [(op) => history.operation(op).f === 'read' && history.phase(op) !== 'final'],
+  };
 }
 
 /** Copies of a standalone server disagree, although each is correct. The operations of one node must still be right. */

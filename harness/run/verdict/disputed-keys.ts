@@ -59,15 +59,15 @@ export function violationWithout(
 }
 
 /**
- * No exchange between the replicas can bring back what none of them has. Counters are not judged, since each replica may
- * have another part of the sum.
+ * No exchange between the replicas can bring back what none of them has. Counters and siblings are not judged, since each
+ * replica may have another part of them.
  */
 export function lostOnAllReplicas(
   keys: readonly DisputedKey[],
   finding: Finding,
   run: RecordedRun,
 ): Finding | undefined {
-  if (run.workload.object === 'counter') return undefined;
+  if (run.workload.object === 'counter' || finding.checker === 'siblings') return undefined;
   const known = keys.filter(({ isReadEverywhere }) => isReadEverywhere);
   const unread = new Set(keys.flatMap((key) => (key.isReadEverywhere ? [] : key.reads)));
   if (run.workload.operations.includes('add'))

@@ -19,6 +19,7 @@ import { type OperationName, parseResult } from '../operation-forms.ts';
 import type { Redact } from '../redact-operations.ts';
 import { Redirects } from '../redirects.ts';
 import { scoped, unscoped } from '../scoped.ts';
+import { unwrappingSiblings } from '../siblings.ts';
 import { loadFieldsOf, type SystemFields } from '../system-fields.ts';
 import type { Definition } from '../validate-definition.ts';
 import { type CompiledFile, compileFile, readsVersions } from './compiled-file.ts';
@@ -180,7 +181,8 @@ function operationsOf({ declared, compiled }: LoadedFile, { scope }: Setting, gl
     const bound = new HttpOperation(meaning, steps, globals, texts);
     const perform: VersionedPerform = async (operation, context, more) =>
       unscoped(await bound.perform(operation, scoped(operation, scope), context, more), operation, scope);
-    return [name, perform] as const;
+    // A version belongs to the value, and not to a list of one sibling.
+    return [name, name === 'read' && declared.writes === 'siblings' ? unwrappingSiblings(perform) : perform] as const;
   });
   const read = new Map(plain).get('read');
   const versions = read && readsVersions(declared) ? new Versions(read) : undefined;

@@ -62,3 +62,23 @@ export const deletedKeys: StoreFactory = (load) => {
     },
   };
 };
+
+/** A single copy, which also satisfies the properties of stores that resolve conflicts. */
+export const convergentRegisters: StoreFactory = (load) => {
+  const cells = new SharedObjects(load, 'kv');
+  return {
+    step() {
+      const key = load.key(5);
+      cells.call(load.random.chance(0.5) ? { f: 'write', key, value: load.unique() } : { f: 'read', key });
+    },
+    violate() {
+      const key = 'lost';
+      cells.callAndWait({ f: 'write', key, value: load.unique() });
+      cells.states.delete(key);
+      load.keys.add(key);
+    },
+    finish() {
+      for (const key of load.keys) cells.callAndWait({ f: 'read', key });
+    },
+  };
+};

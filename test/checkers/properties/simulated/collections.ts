@@ -1,3 +1,4 @@
+import { convergentSimulators } from './convergent.ts';
 import { counterSimulators } from './counters.ts';
 import { deletesSimulator } from './deletes.ts';
 import { kafkaSimulator, maelstromKafkaSimulator } from './kafka.ts';
@@ -13,6 +14,7 @@ export const collectionSimulators: Simulator[] = [
   ...counterSimulators,
   ...queueSimulators,
   deletesSimulator,
+  ...convergentSimulators,
   listingsSimulator,
   logSimulator,
   kafkaSimulator,

@@ -256,15 +256,30 @@ test.each([
   expect(slowClockRuns(fields, settings)).toEqual([]);
 });
 
-test.each([
-  [{}, true],
-  [{ reads: 'sequential' }, false],
-])('with %j, a search has the workloads that need current reads: %s', (fields, has) => {
+test.each([{}, { reads: 'sequential' }, { writes: 'convergent' }])('with %j, a search has deletes', (fields) => {
   const more = {
     'set-add': post('/write', 'key', 'value'),
     'set-read': post('/read', 'key'),
     delete: post('/write', 'key'),
   };
   const { scope } = planned({ system: systemWith({ operations: { ...operations, ...more }, ...fields }) });
-  expect(['sessions', 'deletes'].map((name) => name in scope!.allowed)).toEqual([false, has]);
+  expect(['sessions', 'deletes'].map((name) => name in scope!.allowed)).toEqual([false, true]);
+});
+
+test.each([
+  ['convergent', ['set']],
+  ['siblings', ['register', 'set', 'archive', 'deletes', 'keyspace']],
+])('with writes: %s, a search assumes no linearizable writes, and has wrong clocks with %j', (writes, withClock) => {
+  const more = {
+    'set-add': post('/write', 'key', 'value'),
+    'set-read': post('/read', 'key'),
+    'counter-add': post('/write', 'key', 'delta'),
+    'counter-read': post('/read', 'key'),
+    delete: post('/write', 'key'),
+  };
+  const { allowed, excluded } = planned({ system: systemWith({ operations: { ...operations, ...more }, writes }) })
+    .scope!;
+  expect(Object.keys(allowed)).toEqual(['register', 'set', 'archive', 'deletes', 'keyspace']);
+  expect(Object.keys(allowed).filter((name) => allowed[name]!.includes('clock'))).toEqual(withClock);
+  expect(excluded.find(({ name }) => name === 'counter')?.reason).toContain('needs stronger writes');
 });

@@ -1,0 +1,58 @@
+/** Adapts the built-in workloads to a system that accepts conflicting writes and resolves them later. */
+
+import { byKey } from '../../checkers/framework/keyed.ts';
+import { Skipped } from '../../checkers/framework/skipped.ts';
+import type { History } from '../../checkers/history/history.ts';
+import { convergent } from '../../checkers/properties/registers/convergent.ts';
+import { parseAccess, ReplicatedKey, replicasIn } from '../../checkers/properties/registers/replicated-key.ts';
+import { areConvergent, type WriteGuarantee } from '../../system-under-test/contract/system.ts';
+import type { Situation } from './situations/situation.ts';
+import type { ConvergentChecks, Workload } from './workload.ts';
+
+/** The workload with the checks that hold for these writes. It follows `atReads`, since such reads are always weak. */
+export const atWrites = (workload: Workload, writes: WriteGuarantee | undefined): Workload =>
+  areConvergent(writes) ? { ...workload, ...workload.traits?.convergentChecks?.(writes) } : workload;
+
+/** For a workload in which no two writes compete for one value. */
+export const sameChecks: ConvergentChecks = () => ({});
+
+/** The run checks that every node was read, and counts the conflicts as a situation. */
+export const registerChecks: ConvergentChecks = (writes) => ({
+  checkers: () => [convergent({ siblings: writes === 'siblings', vacuous: 'pass' })],
+});
+
+export const contestedRegisterChecks: ConvergentChecks = (writes) => ({
+  ...registerChecks(writes),
+  situations: writes === 'siblings' ? [conflicts] : [conflicts, successions],
+});
+
+export const timestampReason = 'a store that resolves conflicts may order its writes by their timestamps';
+
+/** For a workload that checks which write wins. */
+export const winnerAssumptions: NonNullable<Workload['assumptions']> = ({ writes }) =>
+  writes === 'convergent' ? { absentFaults: { clock: timestampReason } } : {};
+
+const conflicts: Situation = {
+  name: 'conflicting writes that both took effect',
+  isMain: true,
+  needsTwoClients: true,
+  count: (history) => keysIn(history).filter(({ hasConflict }) => hasConflict).length,
+  whyImpossible: (history) => (replicasIn(history).size === 1 ? 'one node served all requests' : undefined),
+};
+
+const successions: Situation = {
+  name: 'writes that provably followed another',
+  count(history) {
+    const replicas = replicasIn(history);
+    return keysIn(history).filter((key) => key.writes.some(({ value }) => key.successorOf(value, replicas))).length;
+  },
+};
+
+/** The checker reports what cannot be parsed. */
+function keysIn(history: History): ReplicatedKey[] {
+  const skipped = new Skipped(history, { writes: [], reads: [] });
+  const accessOf = (op: number) => skipped.operation(op, () => parseAccess(history, op, true)) ?? [];
+  return [...byKey(history)].flatMap(
+    ({ operations }) => skipped.key(() => new ReplicatedKey(history, Array.from(operations).flatMap(accessOf))) ?? [],
+  );
+}

@@ -1,0 +1,90 @@
+/** A store that resolves conflicts, with planted defects. On virtual time, a busy machine cannot change a verdict. */
+
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { faultline, temporaryStore } from '../../support/command-line.ts';
+
+const temporary = temporaryStore();
+afterAll(temporary.remove);
+const directory = join(temporary.path, 'system');
+const store = ['--store', join(temporary.path, 'store')];
+cpSync(join(import.meta.dirname, '../../testdata/systems/convergent'), directory, { recursive: true });
+
+function variant(name: string, change: (text: string) => string): string {
+  const path = join(directory, `${name}.yaml`);
+  writeFileSync(path, change(readFileSync(join(directory, 'convergent.yaml'), 'utf8')));
+  return path;
+}
+
+const systems = {
+  convergent: join(directory, 'convergent.yaml'),
+  siblings: variant('siblings', (text) =>
+    text.replace('writes: convergent', 'writes: siblings').replace('body.values[0]', 'body.values'),
+  ),
+  undeclared: variant('undeclared', (text) => text.replace('writes: convergent', 'reads: eventual')),
+  unbounded: variant('unbounded', (text) => text.replace(/^progress: .*\n/m, '')),
+};
+
+async function run(system: keyof typeof systems, flags: string, nemesis = 'partition') {
+  const words = `--environment simulated --nodes 3 --rate 60 --time-limit 6s --seed 1 --json ${flags}`.split(' ');
+  const { stdout, stderr } = await faultline(
+    'run',
+    '--system',
+    systems[system],
+    '--nemesis',
+    nemesis,
+    ...store,
+    ...words,
+  );
+  if (stdout === '') throw new Error(stderr);
+  return JSON.parse(stdout);
+}
+
+test.each([
+  ['convergent', 'register+deletes+keyspace'],
+  ['siblings', 'register+deletes --option value-bytes=100'],
+] as const)(
+  'the correct store passes under partitions with writes: %s, also in a later check',
+  async (system, load) => {
+    const { verdict, why, coverage } = await run(system, `--workload ${load}`);
+    expect(verdict, why).toBe('pass');
+    expect(JSON.stringify(coverage)).toMatch(/conflicting writes that both took effect: [1-9]/);
+    expect(await faultline('check', 'latest', ...store)).toMatchObject({ code: 0 });
+  },
+);
+
+test('without the declaration, its conflicts are violations', async () => {
+  expect(await run('undeclared', '--workload register')).toMatchObject({ verdict: 'violation' });
+});
+
+test.each([
+  ['never-resends', 'convergent', 'register', /replicas did not converge/],
+  ['ignores-ancestry', 'convergent', 'register', /lost to (a value|values) that (it|they) had replaced/],
+  ['purges-tombstones', 'convergent', 'deletes', /deleted key.* returned/],
+  ['drops-siblings', 'siblings', 'register', /acknowledged write.* lost/],
+] as const)('finds the defect %s', async (defect, system, workload, headline) => {
+  const { verdict, why, diagnosis } = await run(system, `--workload ${workload} --option defect=${defect}`);
+  expect(verdict, why).toBe('violation');
+  expect(diagnosis.headline).toMatch(headline);
+});
+
+test('without a bound, replicas that stay apart are a suspect', async () => {
+  const { verdict, why } = await run('unbounded', '--workload deletes --option defect=never-resends');
+  expect([verdict, why]).toEqual(['undecided', expect.stringContaining('the replicas still differed')]);
+});
+
+test('with a wrong clock, a write that loses to its predecessor proves nothing', async () => {
+  const { verdict, findings } = await run(
+    'convergent',
+    '--workload register --option defect=ignores-ancestry',
+    'clock',
+  );
+  expect([verdict, JSON.stringify(findings)]).toEqual(['undecided', expect.stringContaining('a clock was wrong')]);
+});
+
+test('stronger reads contradict the declaration', async () => {
+  const system = variant('contradictory', (text) => `${text}reads: sequential\n`);
+  const { stderr } = await faultline('run', '--system', system, '--workload', 'register', ...store);
+  expect(stderr).toContain("expected eventual, which 'writes: convergent' implies");
+});
