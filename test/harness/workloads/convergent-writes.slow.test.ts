@@ -47,9 +47,10 @@ test.each([
 ] as const)(
   'the correct store passes under partitions with writes: %s, also in a later check',
   async (system, load) => {
-    const { verdict, why, coverage } = await run(system, `--workload ${load}`);
+    const { verdict, why } = await run(system, `--workload ${load}`);
     expect(verdict, why).toBe('pass');
-    expect(JSON.stringify(coverage)).toMatch(/conflicting writes that both took effect: [1-9]/);
+    const stored = readFileSync(join(temporary.path, 'store', 'latest', 'verdict.json'), 'utf8');
+    expect(stored).toMatch(/conflicting writes that both took effect: [1-9]/);
     expect(await faultline('check', 'latest', ...store)).toMatchObject({ code: 0 });
   },
 );
@@ -75,12 +76,12 @@ test('without a bound, replicas that stay apart are a suspect', async () => {
 });
 
 test('with a wrong clock, a write that loses to its predecessor proves nothing', async () => {
-  const { verdict, findings } = await run(
+  const { verdict, why } = await run(
     'convergent',
     '--workload register --option defect=ignores-ancestry',
     'clock',
   );
-  expect([verdict, JSON.stringify(findings)]).toEqual(['undecided', expect.stringContaining('a clock was wrong')]);
+  expect([verdict, why]).toEqual(['undecided', expect.stringContaining('a clock was wrong')]);
 });
 
 test('stronger reads contradict the declaration', async () => {
