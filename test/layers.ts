@@ -18,7 +18,8 @@ export const layers: Readonly<Record<string, string>> = {
   'system-under-test/kit': 'coordination|atomic-commit service consensus node client world',
   checkers:
     'index.ts check.ts|follow parallel user-model properties transactions sequential linearizability framework checker.ts readings models verdict.ts|affected.ts|traits.ts history',
-  'checkers/properties': 'catalogue.ts applications sessions locks|queues|counters|sets|listings|watches common',
+  'checkers/properties':
+    'catalogue.ts applications sessions locks|queues|counters|sets|registers|listings|watches common',
   nemesis:
     'nemesis.ts|mixture.ts parse-nemesis.ts walk scenarios confirm-hit.ts|heal-all.ts|minority.ts|quorum.ts|schedule.ts|fault-length.ts reach-goal.ts|timeline.ts faults actions fault.ts shuffled-choices.ts random.ts|journal.ts trigger.ts|step.ts|fault-list.ts|capability.ts cluster.ts|defined.ts',
 };

@@ -11,7 +11,9 @@ import type { ConvergentChecks, Workload } from './workload.ts';
 
 /** The workload with the checks that hold for these writes. It follows `atReads`, since such reads are always weak. */
 export const atWrites = (workload: Workload, writes: WriteGuarantee | undefined): Workload =>
-  areConvergent(writes) ? { ...workload, ...workload.traits?.convergentChecks?.(writes) } : workload;
+  areConvergent(writes)
+    ? { ...workload, writesMayConflict: true, ...workload.traits?.convergentChecks?.(writes) }
+    : workload;
 
 /** For a workload in which no two writes compete for one value. */
 export const sameChecks: ConvergentChecks = () => ({});

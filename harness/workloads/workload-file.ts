@@ -114,6 +114,7 @@ const rules: Readonly<Record<Field, Rule>> = {
   options: record,
   protocol: record,
   alwaysSettles: flag,
+  writesMayConflict: flag,
   clients: ["'in-process' or 'processes'", (value) => value === 'in-process' || value === 'processes'],
 };
 

@@ -120,6 +120,8 @@ export interface Workload {
   readonly settleMs?: number;
   /** `settleMs` also applies to reference systems and to a single node, which may front lagging replicas. @internal */
   readonly alwaysSettles?: true;
+  /** The system may report a write that lost a race as accepted by only some replicas. @internal */
+  readonly writesMayConflict?: true;
   /** The final operations wait for a deadline of this many milliseconds, so their time limit is longer. @internal */
   readonly finalDeadlineMs?: number;
   /** The final operations only add load, so that a shorter replay can leave them out. */

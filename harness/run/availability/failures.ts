@@ -26,7 +26,8 @@ interface Unserved {
 /** Whether the system failed the request, as opposed to refusing it for a reason that its state may justify. */
 export function isFailure(request: Unserved, workload: Workload): boolean {
   const { f, isDefinite, mayConflict } = request;
-  if (mayBeIntended(request, workload) || mayWaitForLock(request, workload)) return false;
+  if (mayBeIntended(request, workload) || mayWaitForLock(request, workload) || isConflict(request, workload))
+    return false;
   return !isDefinite || isServerError(request) || (unconditional.has(f) && !mayConflict);
 }
 
@@ -38,6 +39,13 @@ const mayBeIntended = ({ isDefinite, error }: Unserved, { isOwn }: Workload): bo
 const mayWaitForLock = (request: Unserved, { object }: Workload): boolean =>
   (request.f === 'acquire' && isTimeout(request.error)) ||
   (request.isDefinite && object === 'lease' && !isServerError(request));
+
+/** CouchDB, for example, responds with 202 if some replicas already have a concurrent write. The outcome stays unknown. */
+const isConflict = ({ f, error, mayConflict }: Unserved, { writesMayConflict }: Workload): boolean =>
+  writesMayConflict === true &&
+  mayConflict &&
+  ['write', 'cas'].includes(f) &&
+  [202, 409].includes(httpStatusIn(error) ?? 0);
 
 /** Many servers report the conflict of a transaction with status 500. */
 function isServerError({ f, error }: Unserved): boolean {

@@ -23,6 +23,7 @@ const systems = {
     text.replace('writes: convergent', 'writes: siblings').replace('body.values[0]', 'body.values'),
   ),
   undeclared: variant('undeclared', (text) => text.replace('writes: convergent', 'reads: eventual')),
+  unsure: variant('unsure', (text) => text.replace('status = 409, ok: false', `status = 409, unknown: '"conflict"'`)),
   unbounded: variant('unbounded', (text) => text.replace(/^progress: .*\n/m, '')),
 };
 
@@ -55,6 +56,11 @@ test.each([
   },
 );
 
+test('unknown outcomes of conflicting writes are no outage', async () => {
+  const { verdict, why } = await run('unsure', '--workload register');
+  expect(verdict, why).toBe('pass');
+});
+
 test('without the declaration, its conflicts are violations', async () => {
   expect(await run('undeclared', '--workload register')).toMatchObject({ verdict: 'violation' });
 });
@@ -76,11 +82,7 @@ test('without a bound, replicas that stay apart are a suspect', async () => {
 });
 
 test('with a wrong clock, a write that loses to its predecessor proves nothing', async () => {
-  const { verdict, why } = await run(
-    'convergent',
-    '--workload register --option defect=ignores-ancestry',
-    'clock',
-  );
+  const { verdict, why } = await run('convergent', '--workload register --option defect=ignores-ancestry', 'clock');
   expect([verdict, why]).toEqual(['undecided', expect.stringContaining('a clock was wrong')]);
 });
 
