@@ -41,10 +41,14 @@ const superseded: ViolationKind = {
 
 const vocabulary = { writes: ['write', 'cas'], reads: ['read'] };
 
+const promiseByKind = { unexpected: 'reads return only written values', lost: 'acknowledged writes survive' };
+
 const withWinner: PropertySpec = {
   ...vocabulary,
   name: 'convergent',
   summary: 'replicas converge on a written value that no write has provably replaced',
+  promise: 'replicas converge',
+  promiseByKind: { ...promiseByKind, superseded: 'a write that followed others wins' },
   violations: { unexpected, lost, superseded, diverged },
 };
 
@@ -52,6 +56,8 @@ const withSiblings: PropertySpec = {
   ...vocabulary,
   name: 'siblings',
   summary: 'replicas converge on the same written values, and keep every acknowledged concurrent write',
+  promise: 'replicas converge',
+  promiseByKind: { ...promiseByKind, lost: 'concurrent writes are all kept' },
   violations: { unexpected, lost, diverged },
 };
 
