@@ -9,6 +9,8 @@ export interface Traits {
   readonly promise?: string;
   /** The kinds of violation that break another promise, by their names in the finding's `details.violations`. */
   readonly promiseByKind?: Readonly<Record<string, string>>;
+  /** The promises that a pass shows only if a count is positive, each with the name of that count in `details`. */
+  readonly evidenceByPromise?: Readonly<Record<string, string>>;
   /** It never reports a violation, so its pass shows no promise. */
   readonly onlyNotes?: true;
   /** No later event can undo a violation, whatever the checker's options, so a run may stop at the first one. */

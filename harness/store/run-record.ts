@@ -190,7 +190,7 @@ const finding = z.object({
   why: z.string(),
   /** Event indexes of the invocations involved, in history order. */
   operations: z.array(z.number()),
-  /** Of a workload's checker: the promises that its violation breaks, or else all that it tests. */
+  /** Of a workload's checker: the promises that its violation breaks or its pass shows, or else all that it tests. */
   promises: z.array(z.string()).exactOptional(),
   /** The checker is the user's, whatever its name. */
   own: z.literal(true).exactOptional(),

@@ -19,7 +19,10 @@ export interface Generators {
 
 export type WeakReads = Exclude<ReadGuarantee, 'linearizable'>;
 
-export type ConvergentChecks = (writes: ConvergentWrites) => Partial<Pick<Workload, 'checkers' | 'situations'>>;
+export type ConvergentChecks = (
+  writes: ConvergentWrites,
+  isProxied: boolean,
+) => Partial<Pick<Workload, 'checkers' | 'situations'>>;
 
 /** How the harness selects and adapts a built-in workload. */
 interface WorkloadTraits {

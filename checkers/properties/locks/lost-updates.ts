@@ -18,6 +18,8 @@ const spec: PropertySpec = {
   others: 'ignored',
   summary: 'read and write of {"n": n}, changed by one client at a time: no two writes produce the same n',
   promise: 'no update under a lock is lost',
+  // A system that has only locks gives it nothing to read.
+  evidenceByPromise: { 'no update under a lock is lost': 'updates' },
   prefixClosed: true,
   perKey: true,
   violations: {

@@ -9,7 +9,7 @@ import { canonical } from '../../history/tables/values.ts';
 import type { ViolationKind } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isFinal, isReadAfter, lastPossibleWrite } from '../common/final-reads.ts';
-import { parseAccess, type Read, ReplicatedKey, replicasIn } from './replicated-key.ts';
+import { knownReplicasIn, parseAccess, type Read, ReplicatedKey, replicasIn } from './replicated-key.ts';
 
 const unexpected: ViolationKind = {
   kind: 'phantom value',
@@ -49,6 +49,7 @@ const withWinner: PropertySpec = {
   summary: 'replicas converge on a written value that no write has provably replaced',
   promise: 'replicas converge',
   promiseByKind: { ...promiseByKind, superseded: 'a write that followed others wins' },
+  evidenceByPromise: { 'replicas converge': 'compared', 'a write that followed others wins': 'successions' },
   violations: { unexpected, lost, superseded, diverged },
 };
 
@@ -58,6 +59,7 @@ const withSiblings: PropertySpec = {
   summary: 'replicas converge on the same written values, and keep every acknowledged concurrent write',
   promise: 'replicas converge',
   promiseByKind: { ...promiseByKind, lost: 'concurrent writes are all kept' },
+  evidenceByPromise: { 'replicas converge': 'compared', 'concurrent writes are all kept': 'siblings' },
   violations: { unexpected, lost, diverged },
 };
 
@@ -65,7 +67,9 @@ const withSiblings: PropertySpec = {
 export interface ConvergentOptions {
   /** The store keeps concurrent writes, and a read returns them as a list. Default: false. */
   readonly siblings?: boolean;
-  /** The verdict if no writes conflicted, or a replica lacks a final read of some key. Default: `undecided`. */
+  /** The history's nodes are not the replicas, so their reads do not show what all replicas have. Default: false. */
+  readonly proxied?: boolean;
+  /** The verdict if no conflict was seen, or a replica lacks a final read of some key. Default: `undecided`. */
   readonly vacuous?: 'pass' | 'undecided';
 }
 
@@ -82,13 +86,14 @@ export interface ConvergentOptions {
  * export const checkers = () => [convergent({ siblings: true })];
  */
 export function convergent(options: ConvergentOptions = {}): Checker {
-  checkOptions('convergent', options, { siblings: flag, vacuous: oneOf(['pass', 'undecided']) });
-  const { siblings = false, vacuous = 'undecided' } = options;
+  checkOptions('convergent', options, { siblings: flag, proxied: flag, vacuous: oneOf(['pass', 'undecided']) });
+  const { siblings = false, proxied = false, vacuous = 'undecided' } = options;
   return property(siblings ? withSiblings : withWinner, (history, budget, { violations, skipped }) => {
     budget.claim(100 * history.length);
     const replicas = replicasIn(history);
+    const knownReplicas = knownReplicasIn(history, proxied);
     const notes = new Notes(history);
-    const counts = { converged: 0, conflicts: 0, unread: 0 };
+    const counts = { converged: 0, compared: 0, conflicts: 0, successions: 0, siblings: 0, unread: 0 };
     for (const { operations } of byKey(history)) {
       const accesses = Array.from(operations).flatMap((op) => {
         budget.step();
@@ -107,26 +112,32 @@ export function convergent(options: ConvergentOptions = {}): Checker {
           `the final reads${ofKey(history, history.key[first.op]!)} differ, but a write with an unknown outcome may have just arrived`,
         );
       if (agreement !== 'diverged' && siblings) check.keepsSiblings();
-      if (agreement !== 'diverged' && !siblings) check.hasRightWinner(replicas);
+      if (agreement !== 'diverged' && !siblings) check.hasRightWinner(knownReplicas);
 
       if (!check.isReadOn(replicas)) {
         counts.unread++;
         if (vacuous === 'undecided') notes.add('unread', () => [unread, first.op]);
       }
-      if (agreement === 'agreed') counts.converged++;
-      if (agreement === 'agreed' && key.hasConflict) counts.conflicts++;
+      if (agreement !== 'agreed') continue;
+      counts.converged++;
+      if (check.finalNodes.size > 1) counts.compared++;
+      if (key.hasConflict) counts.conflicts++;
+      if (key.hasSuccession(knownReplicas)) counts.successions++;
+      if (key.hasSiblings) counts.siblings++;
     }
     const details = { ...counts, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (counts.converged === 0) return { verdict: undecided('no written key was read in the final phase'), details };
     if (vacuous === 'pass') return { verdict: pass, details };
     if (counts.unread > 0) return { verdict: undecided(unread), details };
-    return { verdict: counts.conflicts > 0 ? pass : undecided(noConflict), details };
+    if (counts.conflicts === 0) return { verdict: undecided(noConflict), details };
+    return { verdict: siblings && counts.siblings === 0 ? undecided(noSiblings) : pass, details };
   });
 }
 
 const unread = 'a written key lacks a final read on some replica';
 const noConflict = 'no two concurrent writes of one key took effect, so no conflict was resolved';
+const noSiblings = "no read returned siblings; if the store keeps only one value, use the model 'convergent'";
 
 class KeyCheck {
   readonly #history: History;
@@ -148,8 +159,12 @@ class KeyCheck {
     );
   }
 
+  get finalNodes(): ReadonlySet<string | undefined> {
+    return new Set(this.#finals.map(({ op }) => this.#history.node(op)));
+  }
+
   isReadOn(replicas: ReadonlySet<string>): boolean {
-    const nodes = new Set(this.#finals.map(({ op }) => this.#history.node(op)));
+    const nodes = this.finalNodes;
     return nodes.size > 0 && [...replicas].every((node) => nodes.has(node));
   }
 

@@ -60,6 +60,15 @@ export function replicasIn(history: History): ReadonlySet<string> {
   return replicas;
 }
 
+/**
+ * The nodes whose reads show what all replicas have. Empty if that is unknown: a proxy hides its replicas, and a single
+ * node may be one.
+ */
+export function knownReplicasIn(history: History, isProxied: boolean): ReadonlySet<string> {
+  const nodes = replicasIn(history);
+  return isProxied || nodes.size === 1 ? new Set() : nodes;
+}
+
 /** An acknowledged write that followed another value, and the reads that prove the order. */
 export interface Succession {
   readonly write: Write;
@@ -121,7 +130,33 @@ export class ReplicatedKey {
       if (replaces !== undefined) replaced.add(replaces.join());
       if (completedAt[proof]! > latest.end) latest = { value, end: completedAt[proof]! };
     }
+    return this.hasSiblings;
+  }
+
+  get hasSiblings(): boolean {
     return this.reads.some(({ values }) => values.length > 1);
+  }
+
+  /** Whether any value has a successor. */
+  hasSuccession(replicas: ReadonlySet<string>): boolean {
+    const { invokedAt, completedAt } = this.#history;
+    const endOf = (reads: readonly Read[]): number =>
+      reads.length === 0 ? Infinity : Math.max(...reads.map(({ op }) => completedAt[op]!));
+    const firstAgreement = this.writes.reduce(
+      (first, { value }) => Math.min(first, endOf(this.#sightingsOnAll(value, replicas))),
+      Infinity,
+    );
+    return this.writes.some(({ op, replaces, isAcknowledged }) => {
+      const ends = replaces?.map((value) => endOf(this.sightingsOf(value).slice(0, 1))) ?? [firstAgreement];
+      return isAcknowledged && ends.some((end) => end < invokedAt[op]!);
+    });
+  }
+
+  /** The first read of the value on each replica. Empty if one of them never returned it. */
+  #sightingsOnAll(value: string, replicas: ReadonlySet<string>): Read[] {
+    const sightings = this.sightingsOf(value);
+    const reads = [...replicas].flatMap((node) => sightings.find(({ op }) => this.#history.node(op) === node) ?? []);
+    return reads.length === replicas.size ? reads : [];
   }
 
   /**
@@ -132,11 +167,10 @@ export class ReplicatedKey {
   successorOf(value: string, replicas: ReadonlySet<string>): Succession | undefined {
     const history = this.#history;
     const sightings = this.sightingsOf(value);
-    const onEach = Array.from(replicas, (node) => sightings.find(({ op }) => history.node(op) === node) ?? []).flat();
-    const isEverywhere = onEach.length === replicas.size;
+    const onEach = this.#sightingsOnAll(value, replicas);
     for (const write of this.writes) {
       if (!write.isAcknowledged || write.value === value) continue;
-      const isPossible = write.replaces?.includes(value) ?? isEverywhere;
+      const isPossible = write.replaces?.includes(value) ?? true;
       const reads = write.replaces === undefined ? onEach : sightings.slice(0, 1);
       if (isPossible && reads.length > 0 && reads.every(({ op }) => history.precedes(op, write.op)))
         return { write, reads };

@@ -17,6 +17,7 @@ const spec: PropertySpec = {
   summary: 'in final reads, deleted keys are absent and all other keys have their value',
   promise: 'acknowledged writes survive',
   promiseByKind: { resurrected: 'deleted keys stay deleted', unexpected: 'reads return only written values' },
+  evidenceByPromise: { 'acknowledged writes survive': 'kept' },
   violations: {
     resurrected: {
       kind: 'deleted key returned',
@@ -56,7 +57,7 @@ export function deletedKeys(...none: []): Checker {
     const history = withRefusalsFailed(recorded, ['write']);
     budget.claim(8 * history.length);
     const notes = new Notes(history);
-    const counts = { deleted: 0, kept: 0, indeterminate: 0, unread: 0 };
+    const counts = { deleted: 0, kept: 0, diverged: 0, indeterminate: 0, unread: 0 };
     for (const { operations } of byKey(history)) {
       const parsed = Array.from(operations).flatMap((op) => {
         budget.step();
@@ -103,9 +104,9 @@ function unansweredFinalReads(history: History, operations: readonly number[]): 
   return [...unanswered].filter(([reader]) => !answered.has(reader)).map(([, op]) => op);
 }
 
-type KeyState = 'deleted' | 'kept' | 'indeterminate' | 'unread';
+type KeyState = 'deleted' | 'kept' | 'diverged' | 'indeterminate' | 'unread';
 
-/** Returns the state that the key's final reads were checked against. @throws CannotCheck */
+/** Returns the state that the key's final reads were checked against, or `diverged` if only some nodes have it. @throws CannotCheck */
 function checkKey(history: History, operations: readonly Operation[], { violations }: Evidence): KeyState {
   const [write, second] = operations.filter(({ f }) => f === 'write');
   if (second !== undefined)
@@ -128,11 +129,13 @@ function checkKey(history: History, operations: readonly Operation[], { violatio
   const last = removal ?? write;
   const finalReads = reads.filter(({ op }) => isFinal(history, op) && isReadAfter(history, last.op, op));
   if (finalReads.length === 0) return 'unread';
-  const wrong = finalReads.find((read) => (removal ? hasValue(read) : read.output === null));
+  const isWrong = (read: Operation): boolean => (removal ? hasValue(read) : read.output === null);
+  const wrong = finalReads.find(isWrong);
   if (wrong !== undefined) {
     const why = `but its ${last.f} was acknowledged ${timeBetween(history, last, wrong)}earlier`;
     if (removal) report('resurrected', wrong, [write, removal], why);
     else report('lost', wrong, [write], `${why} and no client deleted it`);
+    if (finalReads.some((read) => read.node !== wrong.node && !isWrong(read))) return 'diverged';
   }
   return removal ? 'deleted' : 'kept';
 }

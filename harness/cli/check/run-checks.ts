@@ -77,10 +77,10 @@ async function checksOfCompanion(
   return await checksOf(workload, [workloadCoverage(workload)]);
 }
 
-async function asPromised(workload: Workload, { reads, writes }: RunRecord): Promise<Workload> {
+async function asPromised(workload: Workload, { reads, writes, clientsUse }: RunRecord): Promise<Workload> {
   const { atReads } = await import('../../workloads/weak-reads.ts');
   const { atWrites } = await import('../../workloads/convergent-writes.ts');
-  return atWrites(atReads(workload, reads), writes);
+  return atWrites(atReads(workload, reads), writes, clientsUse);
 }
 
 /** False if the companion had a problem, or the run ended before its check. */

@@ -1,6 +1,7 @@
 /** Fits the checks of a workload to what the request and the system promise. */
 import type { Isolation } from '../../../checkers/transactions/isolation.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
+import { servingRole } from '../../../system-under-test/contract/topology.ts';
 import type { RunPlan, RunRequest } from '../../config/request.ts';
 import { UsageError } from '../../support/errors.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
@@ -17,7 +18,8 @@ export function withGuaranteesOf(system: System, options: RunPlan['options'], wo
   if (why !== undefined) throw new UsageError(why);
   const boundMs = health.progress?.withinMs?.(options);
   // Fast clocks do not speed up the copying of data, so replicas get their whole time before the final reads.
-  const promised = atWrites(atReads(workload, reads, boundMs && boundMs * (system.speed ?? 1)), writes);
+  const withReads = atReads(workload, reads, boundMs && boundMs * (system.speed ?? 1));
+  const promised = atWrites(withReads, writes, servingRole(system.topology));
   return requestTimeoutMs === undefined ? promised : { ...promised, timeoutMs: requestTimeoutMs };
 }
 

@@ -2,6 +2,7 @@
 import type { Checker } from '../../../checkers/checker.ts';
 import { invariantsChecker } from '../../../checkers/properties/applications/invariants.ts';
 import { fieldsOf, recordsIn } from '../../diagnosis/failures/fields.ts';
+import { failuresIn } from '../../store/diagnosis.ts';
 import { type DoubtKind, isSuspect } from '../../store/doubts.ts';
 import type { Checked, Finding, VerdictRecord } from '../../store/run-record.ts';
 import { assertionsChecker } from './assertions.ts';
@@ -26,6 +27,9 @@ export const clusterPromises = {
   repeats: 'a retry gets the same response',
 } as const;
 
+const convergence = 'replicas converge';
+const onlyWritten = 'reads return only written values';
+
 /** For the built-in checkers that have no traits. */
 const byName: ReadonlyMap<string, string> = new Map([
   [crashChecker, clusterPromises.crash],
@@ -38,7 +42,7 @@ const byName: ReadonlyMap<string, string> = new Map([
   [assertionsChecker, "the nodes' assertions hold"],
   [limitsChecker, 'the run stays within its limits'],
   [wellFormedChecker, 'responses are well-formed'],
-  ['written values', 'reads return only written values'],
+  ['written values', onlyWritten],
   ['ordered reads', 'a client never reads older data'],
 ]);
 
@@ -71,14 +75,28 @@ export const withPromises = (record: VerdictRecord, checkerOf: ReadonlyMap<strin
 });
 
 function promisesOfFinding({ verdict, details }: Finding, checker: Checker): string[] {
-  const { violations, invariants } = fieldsOf(details);
+  const fields = fieldsOf(details);
+  const { violations, invariants } = fields;
   const isViolation = verdict === 'violation';
   const specific =
     checker.name === invariantsChecker
       ? recordsIn(invariants).flatMap((one) => (!isViolation || one.verdict === 'violation' ? String(one.name) : []))
       : Object.keys(isViolation ? fieldsOf(violations) : {}).map((kind) => promiseOfKind(checker, kind));
-  return specific.length > 0 ? distinct(specific) : promisesOfChecker(checker);
+  const promises = specific.length > 0 ? specific : promisesOfChecker(checker);
+  const isCounted = (count: string): boolean => Number(fields[count]) > 0;
+  const hasEvidence = (promise: string): boolean => {
+    const count = checker.traits?.evidenceByPromise?.[promise];
+    return count === undefined || isCounted(count);
+  };
+  if (verdict === 'pass') return distinct(promises.filter(hasEvidence));
+  return distinct(isViolation && isCounted('diverged') ? [...promises, convergence] : promises);
 }
+
+/** A failure that is diagnosed as one of these kinds also breaks this promise, whichever checker found it. */
+const ofFailures: ReadonlyMap<string, string> = new Map([
+  ['lost write', 'acknowledged writes survive'],
+  ['phantom value', onlyWritten],
+]);
 
 /** The suspects that have no finding. */
 const ofSuspects: Partial<Record<DoubtKind, string>> = {
@@ -87,25 +105,26 @@ const ofSuspects: Partial<Record<DoubtKind, string>> = {
   'no-recovery': clusterPromises.progress,
   outage: clusterPromises.progress,
   'needs-restart': clusterPromises.progress,
-  'no-convergence': 'replicas converge',
+  'no-convergence': convergence,
 };
 
 /** These check the test as much as the system, so their pass is no news. */
 const onlyIfViolated = [wellFormedChecker, finalChecker];
 
-/** A system that has only locks gives the check for lost updates nothing to read. */
-const isEvidence = ({ checker, verdict, details }: Finding): boolean =>
-  verdict === 'pass' && fieldsOf(details).updates !== 0 && !onlyIfViolated.includes(checker);
+const isEvidence = ({ checker, verdict }: Finding): boolean => verdict === 'pass' && !onlyIfViolated.includes(checker);
 
 /** `operations` is the number of those that succeeded. */
 export function checkedIn(
-  { findings, doubts }: Pick<VerdictRecord, 'findings' | 'doubts'>,
+  { findings, doubts, diagnosis }: Pick<VerdictRecord, 'findings' | 'doubts' | 'diagnosis'>,
   operations: number,
 ): Checked {
   const promisesWhere = (test: (finding: Finding) => boolean): string[] =>
     distinct(findings.filter(test).flatMap(({ checker, promises }) => promises ?? promiseNamed(checker)));
   const suspects = doubts.filter(isSuspect);
-  const broken = promisesWhere(({ verdict }) => verdict === 'violation');
+  const broken = distinct([
+    ...promisesWhere(({ verdict }) => verdict === 'violation'),
+    ...failuresIn(diagnosis).flatMap(({ kind }) => ofFailures.get(kind) ?? []),
+  ]);
   const doubted = distinct([
     ...promisesWhere(({ checker, excuse }) => excuse !== undefined || suspects.some((one) => one.subject === checker)),
     ...suspects.flatMap(({ kind }) => ofSuspects[kind] ?? []),

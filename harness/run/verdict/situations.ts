@@ -20,7 +20,7 @@ export function situationChecks({ history, run, observations, workload }: Situat
     .filter(({ name }) => observations.guarantees.situations?.includes(name))
     .filter(({ needsRestart }) => !needsRestart || restarts.length > 0)
     .map((situation) => {
-      const { name, isMain, needsTwoClients } = situation;
+      const { name, isMain, needsTwoClients, remedy } = situation;
       const count = situation.count(history, restarts);
       const about = { ...condition('situation', name), count };
       if (count > 0) return { ...about, ok: true, what: `${name}: ${formatCount(count)}` };
@@ -30,7 +30,7 @@ export function situationChecks({ history, run, observations, workload }: Situat
           : situation.whyImpossible?.(history, restarts);
       const what = `there were no ${name}`;
       return excuse === undefined
-        ? { ...about, ok: !isMain, what }
+        ? { ...about, ok: !isMain, what: remedy === undefined ? what : `${what} (${remedy})` }
         : { ...about, ok: true, what: `${what} (${excuse})` };
     });
 }

@@ -18,6 +18,8 @@ export interface Situation {
   /** It applies only to a run in which a node restarted. */
   readonly needsRestart?: true;
   readonly needsTwoClients?: true;
+  /** What to do about a run that lacks it. */
+  readonly remedy?: string;
   count(history: History, restarts: readonly Restart[]): number;
   /** Why the settings of the run left no room for it, if so. */
   whyImpossible?(history: History, restarts: readonly Restart[]): string | undefined;

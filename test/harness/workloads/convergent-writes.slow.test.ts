@@ -3,6 +3,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { checkedIn } from '../../../harness/run/verdict/promises.ts';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
 
 const temporary = temporaryStore();
@@ -21,6 +22,9 @@ const systems = {
   convergent: join(directory, 'convergent.yaml'),
   siblings: variant('siblings', (text) =>
     text.replace('writes: convergent', 'writes: siblings').replace('body.values[0]', 'body.values'),
+  ),
+  lastWriter: variant('last-writer', (text) =>
+    text.replace('writes: convergent', 'writes: siblings').replace(/^ {2}cas:\n( {4}.*\n)+/m, ''),
   ),
   undeclared: variant('undeclared', (text) => text.replace('writes: convergent', 'reads: eventual')),
   unsure: variant('unsure', (text) => text.replace('status = 409, ok: false', `status = 409, unknown: '"conflict"'`)),
@@ -41,6 +45,8 @@ async function run(system: keyof typeof systems, flags: string, nemesis = 'parti
   if (stdout === '') throw new Error(stderr);
   return JSON.parse(stdout);
 }
+
+const brokenIn = (dir: string) => checkedIn(JSON.parse(readFileSync(join(dir, 'verdict.json'), 'utf8')), 0).broken;
 
 test.each([
   ['convergent', 'register+deletes+keyspace'],
@@ -65,15 +71,24 @@ test('without the declaration, its conflicts are violations', async () => {
   expect(await run('undeclared', '--workload register')).toMatchObject({ verdict: 'violation' });
 });
 
+test('a store that never returns siblings does not pass as one that keeps them', async () => {
+  const { verdict, why } = await run('lastWriter', '--workload register --option defect=last-writer-wins');
+  expect([verdict, why]).toEqual(['undecided', expect.stringContaining("declare 'writes: convergent'")]);
+});
+
+const survive = 'acknowledged writes survive';
+
 test.each([
-  ['never-resends', 'convergent', 'register', /replicas did not converge/],
-  ['ignores-ancestry', 'convergent', 'register', /lost to (a value|values) that (it|they) had replaced/],
-  ['purges-tombstones', 'convergent', 'deletes', /deleted key.* returned/],
-  ['drops-siblings', 'siblings', 'register', /acknowledged write.* lost/],
-] as const)('finds the defect %s', async (defect, system, workload, headline) => {
-  const { verdict, why, diagnosis } = await run(system, `--workload ${workload} --option defect=${defect}`);
+  ['never-resends', 'convergent', 'register', /replicas did not converge/, 'replicas converge'],
+  ['never-resends', 'convergent', 'deletes', /lost|returned/, 'replicas converge'],
+  ['ignores-ancestry', 'convergent', 'register', /lost to (a value|values) that (it|they) had replaced/, survive],
+  ['purges-tombstones', 'convergent', 'deletes', /deleted key.* returned/, 'deleted keys stay deleted'],
+  ['drops-siblings', 'siblings', 'register', /acknowledged write.* lost/, survive],
+] as const)('finds the defect %s with writes: %s and %s', async (defect, system, workload, headline, promise) => {
+  const { verdict, why, diagnosis, dir } = await run(system, `--workload ${workload} --option defect=${defect}`);
   expect(verdict, why).toBe('violation');
   expect(diagnosis.headline).toMatch(headline);
+  expect(brokenIn(dir)).toContain(promise);
 });
 
 test('without a bound, replicas that stay apart are a suspect', async () => {

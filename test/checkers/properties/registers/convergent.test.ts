@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { convergent } from '../../../../checkers/index.ts';
+import { type ConvergentOptions, convergent } from '../../../../checkers/index.ts';
 import type { Short } from '../../history/events.ts';
 import { checkShorts } from '../check-helpers.ts';
 
@@ -7,7 +7,7 @@ import { checkShorts } from '../check-helpers.ts';
  * Sequential operations of the form `NODE F VALUE`. `final` is a final read. A last word `info` is an unknown outcome,
  * and any other is the result. Each has its own client.
  */
-function verdictOf(steps: string, siblings = false): string {
+function findingOf(steps: string, options: ConvergentOptions = {}) {
   const shorts = steps.split('; ').flatMap((step, process): Short[] => {
     const [node, name, text, end] = step.split(' ') as [string, string, string, string?];
     const f = name === 'final' ? 'read' : name;
@@ -19,8 +19,11 @@ function verdictOf(steps: string, siblings = false): string {
       [process, end === 'info' ? 'info' : 'ok', f, { ...common, value, ...result }],
     ];
   });
-  return JSON.stringify(checkShorts(convergent({ siblings }), shorts).verdict);
+  return checkShorts(convergent(options), shorts);
 }
+
+const verdictOf = (steps: string, options?: ConvergentOptions): string =>
+  JSON.stringify(findingOf(steps, options).verdict);
 
 const conflict = 'a cas [null,1]; b cas [null,2]';
 const finals = (value: string): string => `a final ${value}; b final ${value}`;
@@ -49,12 +52,31 @@ test.each<[string, string, RegExp]>([
 
 test.each<[string, string, RegExp]>([
   ['both are kept, in any order', `${conflict}; a final [1,2]; b final [2,1]`, /pass/],
-  ['a write may have replaced both', `${conflict}; a write 3; ${finals('3')}`, /pass/],
+  ['a write may have replaced both', `${conflict}; a read [1,2]; a write 3; ${finals('3')}`, /pass/],
+  ['none is ever read', `${conflict}; a write 3; ${finals('3')}`, /undecided.*no read returned siblings/],
   ['a swap has replaced one', `${conflict}; a cas [1,3]; ${finals('[2,3]')}`, /pass/],
   ['the other is missing too', `${conflict}; a cas [1,3]; ${finals('3')}`, /violation.*write of 2/],
   ['the later write is missing', `a write 1; b write 2; ${finals('1')}`, /violation.*write of 2/],
   ['a sibling disappears', `a write 1; b write 2; a read [1,2]; ${finals('2')}`, /violation.*write of 1/],
   ['one replica lacks a sibling', `${conflict}; a final [1,2]; b final 2`, /violation.*on b returned 2/],
 ])('with siblings, if %s', (_, steps, verdict) => {
-  expect(verdictOf(steps, true)).toMatch(verdict);
+  expect(verdictOf(steps, { siblings: true })).toMatch(verdict);
+});
+
+test.each<[string, boolean, string, RegExp]>([
+  ['a write may lose behind one node', false, 'a write 1; a read 1; a write 2; a final 1', /pass/],
+  ['a write may lose behind proxies', true, `a write 1; a read 1; b read 1; b write 2; ${finals('1')}`, /pass/],
+  ['a swap must still win', true, 'a write 1; a read 1; a cas [1,2]; a final 1', /violation/],
+])('with hidden replicas, %s', (_, proxied, steps, verdict) => {
+  expect(verdictOf(steps, { proxied, vacuous: 'pass' })).toMatch(verdict);
+});
+
+test.each([
+  [`a write 1; a read 1; b write 2; ${finals('2')}`, { compared: 1, successions: 0 }],
+  [`a write 1; a read 1; b read 1; b write 2; ${finals('2')}`, { compared: 1, successions: 1 }],
+  [`a write 1; a read 1; b read 1; b write 2 info; ${finals('2')}`, { successions: 0 }],
+  ['a write 1; a read 1; a write 2; a final 2', { compared: 0, successions: 0 }],
+  ['a write 1; a read 1; a cas [1,2]; a final 2', { successions: 1 }],
+])('counts the evidence in: %s', (steps, counts) => {
+  expect(findingOf(steps).details).toMatchObject(counts);
 });

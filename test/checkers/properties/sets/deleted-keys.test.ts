@@ -25,6 +25,14 @@ test.each<[string, Short[][], RegExp]>([
   expect(JSON.stringify(checkShorts(deletedKeys(), steps.flat()).verdict)).toMatch(verdict);
 });
 
+test.each([
+  [1, 1],
+  [null, 0],
+])('a key that one node lacks and another reads as %s counts as %i diverged', (value, diverged) => {
+  const steps = [...write, ...done('read', { phase: 'final' }, { value }), ...final(null)];
+  expect(checkShorts(deletedKeys(), steps).details).toMatchObject({ diverged, violations: { lost: 1 } });
+});
+
 test('a node that did not answer its final read is noted', () => {
   const fields = { key: 'k', node: 'n3', phase: 'final' };
   const unanswered: Short[] = [

@@ -181,6 +181,17 @@ describe('a checker', () => {
     expect(checkedWith(one, properties.get('lost-updates')!.checker).guarantees).toEqual(expected);
   });
 
+  test.each([
+    ['convergent', { compared: 1, successions: 0 }, 'a write that followed others wins'],
+    ['convergent', { compared: 0, successions: 1 }, 'replicas converge'],
+    ['siblings', { compared: 1, siblings: 0 }, 'concurrent writes are all kept'],
+    ['deleted-keys', { kept: 0 }, 'acknowledged writes survive'],
+  ])('of %s that passes with %j shows all promises but: %s', (name, details, untested) => {
+    const { checker } = properties.get(name)!;
+    const { guarantees } = checkedWith(finding({ checker: name, verdict: 'pass', details }), checker);
+    expect(promisesOfChecker(checker).filter((promise) => !guarantees.includes(promise))).toEqual([untested]);
+  });
+
   test('of the nodes breaks a promise too, and a suspect casts doubt on one', () => {
     const findings = [finding({ checker: 'nodes stayed up' })];
     expect(checkedIn({ findings, doubts: [doubt('outage', '')] }, 1)).toMatchObject({

@@ -6,7 +6,7 @@ options:
   defect:
     summary: the planted defect
     default: none
-    values: [none, never-resends, ignores-ancestry, purges-tombstones, drops-siblings]
+    values: [none, never-resends, ignores-ancestry, purges-tombstones, drops-siblings, last-writer-wins]
 start:
   command: [node, server.mjs, '{{host}}', '{{clientPort}}', '{{options.defect}}', '{{nodes[name != $$.node].peer[]}}']
 status: { request: { path: /status } }

@@ -6,7 +6,7 @@ const [host, port, defect, ...peers] = process.argv.slice(2);
 const gossipMs = 30;
 const tombstoneMs = 300;
 
-/** The leaves of each key: `{ id, ancestors, value }`, where a value of null is a tombstone. */
+/** The leaves of each key: `{ id, ancestors, value, time }`, where a value of null is a tombstone. */
 const documents = new Map();
 /** The keys that each peer may not have yet. */
 const unsent = new Map(peers.map((peer) => [peer, new Set()]));
@@ -18,6 +18,7 @@ const byId = (a, b) => a.id.localeCompare(b.id);
 function liveLeavesOf(key) {
   const live = leavesOf(key).filter(({ value }) => value !== null);
   if (defect === 'ignores-ancestry') return live.sort(byId);
+  if (defect === 'last-writer-wins') return live.sort((a, b) => b.time - a.time || byId(a, b)).slice(0, 1);
   live.sort((a, b) => b.ancestors.length - a.ancestors.length || byId(a, b));
   return defect === 'drops-siblings' ? live.slice(0, 1) : live;
 }
@@ -32,7 +33,7 @@ function merge(key, revision) {
 
 function write(key, value, parents) {
   const ancestors = [...new Set(parents.flatMap(({ id, ancestors }) => [id, ...ancestors]))];
-  const revision = { id: randomUUID().slice(0, 13), ancestors, value };
+  const revision = { id: randomUUID().slice(0, 13), ancestors, value, time: Date.now() };
   merge(key, revision);
   for (const keys of unsent.values()) keys.add(key);
   if (value === null && defect === 'purges-tombstones') setTimeout(() => documents.delete(key), tombstoneMs);
