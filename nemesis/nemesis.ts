@@ -25,6 +25,7 @@ import type { Turn } from './schedule.ts';
 import { type Draw, shuffledChoices } from './shuffled-choices.ts';
 import { Timeline } from './timeline.ts';
 import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger } from './trigger.ts';
+import { timeAroundRepairs, untilRepaired } from './until-repaired.ts';
 
 export interface NemesisOptions {
   readonly cluster: Cluster;
@@ -63,6 +64,8 @@ export interface NemesisOptions {
   readonly untilServed?: Stage['untilServed'];
   /** The same, until each replica has applied what any has applied so far. */
   readonly untilCaughtUp?: Stage['untilCaughtUp'];
+  /** Whether the system's `repair` is in flight, which delays the faults. Absent if it has none. */
+  readonly isRepairing?: (() => boolean) | undefined;
   /** Repeats the faults that lack evidence after the schedule. */
   readonly makeUp?: MakeUp | undefined;
   /** Waits for a node whose disk has space again, and resolves to true if it stays unready. */
@@ -285,7 +288,7 @@ interface FaultTrack {
   /** The fault took effect on its own, and enough operations overlapped with it. */
   isExercised: boolean;
   hasSeenLeader?: true;
-  /** The end of the gap after an injection that was prolonged. Turns that were due earlier are dropped. */
+  /** The end of the gap after an injection that was prolonged or delayed. Turns that were due earlier are dropped. */
   restUntilMs?: number;
   /** Its solo turns found nothing to act on. */
   isInapplicable?: boolean;
@@ -306,12 +309,15 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise
   await sleepUntil(context, fromMs);
   const needed = diskUseToObserve(track);
   if (needed !== undefined) fromMs += await findSusceptible(track, needed, solo);
+  const isDelayed = context.isRepairing?.() === true;
+  if (isDelayed) fromMs += await untilRepaired(context, context.timeline.endMs);
   // A busy host can oversleep the whole turn.
   const isMissed = solo && context.time.nowMs() >= fromMs + forMs;
   const untilMs = Math.min(context.timeline.endMs, (isMissed ? context.time.nowMs() : fromMs) + forMs);
   const target = await findTarget(track, solo, untilMs);
   if (target === undefined) track.skipped++;
   else track.evidence.push(await injectAndHold(track, target, { untilMs, solo }));
+  if (isDelayed && !solo) track.restUntilMs = context.time.nowMs() + fault.timing.gapMs[0];
 }
 
 /** Undefined unless the fault needs a disk that the nodes may leave unused. */
@@ -378,6 +384,12 @@ async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn
     const line = await waitForLine(context, pattern, lastLineMs);
     if (line === undefined) break;
     hasFired = true;
+    // A later injection would no longer follow its line.
+    if (context.isRepairing?.()) {
+      track.skipped++;
+      await untilRepaired(context, lastLineMs());
+      continue;
+    }
     const waitedMs = time.nowMs() - armedMs;
     const firing = { ...trigger, ...line, fault: fault.name, waitedMs };
     const cluster = withUrgentHits(context.triggeredBy?.(firing) ?? context.cluster);
@@ -488,7 +500,7 @@ async function injectAndHold(
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;
   if (mayExtendRun) timeline.extend();
   const lengths = { turnMs: untilMs - startedAtMs, overtimeMs: timeline.endMs - untilMs };
-  const stage: Stage = { cluster, time, signal, hadLeader, ...hooks, ...lengths };
+  const stage: Stage = { cluster, time: timeAroundRepairs(context), signal, hadLeader, ...hooks, ...lengths };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;
@@ -522,7 +534,7 @@ async function injectAndHold(
   if (check !== undefined) inject = await unlessBypassed(inject, check);
   const endedAtMs = time.nowMs();
   note(`${fault.name}-stop`, { target });
-  const heal = await healUntilProven(fault, target, stage);
+  const heal = await healUntilProven(fault, target, { ...stage, time });
   note(`${fault.name}-stop`, { target, evidence: evidenceAsJson(heal) });
   if (waitedMs > 0) track.restUntilMs = time.nowMs() + Math.max(fault.timing.gapMs[0], waitedMs / 4);
   return { startedAtMs, endedAtMs, healedAtMs: time.nowMs(), target, inject, heal };

@@ -137,6 +137,8 @@ export class RunState {
   recoveryTimeout: RecoveryTimeout | undefined;
   /** Set if the load ended because the cluster stopped serving: the kinds of operation that had stopped. */
   unserved: readonly string[] | undefined;
+  /** The next fault waits while this is true. */
+  isRepairing = false;
   /** By the end of the recovery. */
   hasCrashed = false;
 

@@ -53,8 +53,7 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
         await healRemaining(state);
       }
       if (driver.afterLoad !== undefined && !state.endsEarly) await driver.afterLoad(state);
-      if (repairer !== undefined && !state.endsEarly) await repairer.repairAfterLoad();
-      if (!state.endsEarly) await recover(state);
+      if (!state.endsEarly) await recover(state, repairer);
       shareClusterState(state);
       await Promise.all([state, ...checkedCompanions(state)].map(finishWorkload));
       for (const { activeClients } of [state, ...state.companions]) await activeClients.close();

@@ -8,6 +8,8 @@ export interface StepContext {
   on(node: string): OperatorContext;
   /** The steps that earlier attempts completed. They are not repeated, because a step such as an init works only once. */
   readonly completed: Set<string>;
+  /** Throws if no further step may begin. */
+  readonly beforeStep?: (() => void) | undefined;
 }
 
 /** The harness calls each of these again until it succeeds. `nodes` are those of the cluster, or of the role. */

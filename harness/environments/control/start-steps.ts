@@ -63,8 +63,9 @@ export class StartStepRunner implements StepRunner, RunningSteps {
     return this.#context.nodes.filter((node) => this.#stepsOf(node).repair !== undefined);
   }
 
-  repair(node: NodeName, completed: Set<string>): Promise<void> {
-    return this.#attemptFor(node, defined(this.#stepsOf(node).repair, 'the node is repairable'), completed);
+  repair(node: NodeName, completed: Set<string>, beforeStep: () => void): Promise<void> {
+    const repair = defined(this.#stepsOf(node).repair, 'the node is repairable');
+    return this.#attemptFor(node, (_, group, context) => repair(node, group, { ...context, beforeStep }), completed);
   }
 
   hold(nodes: readonly NodeName[]): void {

@@ -84,6 +84,7 @@ export function injectFaults(
     ...serviceWaits(state, running, { stop, idle, endLoad }),
     makeUp: overtime && makeUpOf(state),
     needsRestart: mayRestart ? needsRestart : undefined,
+    isRepairing: running.steps?.repairable.length ? () => state.isRepairing : undefined,
     varyLoad: varied?.vary,
     acknowledgedWrites: () => clients.acknowledgedWrites,
     hadLeader: state.observations.statusLog.leaders.length > 0,

@@ -37,6 +37,8 @@ export function progressLoad({ options }: RunState, { healthyMs, servedMs }: Pro
   return until(lastNs, withChance(randomFrom(seed, 'majority'), stagger(rate, more)));
 }
 
+const repairPollMs = 50;
+
 interface MinorityPlan {
   /** The end of the load with faults. */
   readonly endNs: number;
@@ -56,6 +58,7 @@ export async function loseMinority(
   const { running, activeClients: clients } = state;
   await sleep(time, Math.max(0, endNs - time.nowNs()) / nsPerMs, stop);
   if (stop.aborted) return undefined;
+  const healthyByNs = time.nowNs() + limits.healthyMs * nsPerMs;
   // Check this first: the next election could bring back a node that was unable to rejoin by itself.
   const ready = await untilReady({
     running,
@@ -74,6 +77,7 @@ export async function loseMinority(
     );
     return undefined;
   }
+  while (state.isRepairing && time.nowNs() < healthyByNs && !stop.aborted) await sleep(time, repairPollMs, stop);
   return await testProgress({
     cluster: state.activeRecording.recorderOf(progressTestFault).cluster,
     time,

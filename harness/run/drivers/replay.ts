@@ -25,7 +25,8 @@ export function replayDriver(schedule: Schedule): Driver {
         limitMs: plan.timeLimitMs,
         operations: (endNs) =>
           playbackGenerator({ operations, adapt, beganNs: environment.time.nowNs(), endNs, roles }),
-        faults: ({ stop }) => playActions(played, stageOf(state, stop), roles),
+        faults: ({ stop }) =>
+          playActions(played, { ...stageOf(state, stop), isRepairing: () => state.isRepairing }, roles),
         delayMs: () => roles?.clock.delayMs ?? 0,
       });
     },

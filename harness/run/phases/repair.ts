@@ -26,11 +26,12 @@ interface Job {
   error?: Error;
 }
 
-class Repairer {
+export class Repairer {
   readonly #state: RunState;
   readonly #steps: RunningSteps;
   readonly #loadEnded = new AbortController();
   #duringLoad: Promise<void> | undefined;
+  #inFlight: NodeRepair | undefined;
 
   constructor(state: RunState, steps: RunningSteps) {
     this.#state = state;
@@ -44,14 +45,18 @@ class Repairer {
 
   endLoad(): void {
     this.#loadEnded.abort('finished');
+    // A run that ends early does not wait for the attempt.
+    if (this.#inFlight !== undefined) this.#inFlight.toNs = this.#state.nowNs;
+  }
+
+  get isDueAfterLoad(): boolean {
+    const { recorder, activeRecording } = this.#state;
+    return Number.isFinite(recorder.lastNoteNs) || activeRecording.healedCount !== 0;
   }
 
   /** It follows even a repair of the last healing, since a node may learn late that it was expelled. */
   async repairAfterLoad(): Promise<void> {
     const state = this.#state;
-    const hadFaults = Number.isFinite(state.recorder.lastNoteNs) || state.activeRecording.healedCount !== 0;
-    if (!hadFaults) return;
-    state.phase('repair');
     using _ = state.waitFor("the system's repair", this.#limitMs);
     await this.#duringLoad;
     await this.#repair(() => !state.endsEarly);
@@ -87,7 +92,9 @@ class Repairer {
     const isOpen = ({ node, record }: Job): boolean =>
       !record?.succeeded && !running.crashes().some((crash) => crash.node === node);
     while (isDue()) {
+      state.isRepairing = true;
       for (const job of jobs) if (isOpen(job) && isDue()) await this.#attempt(job, records);
+      state.isRepairing = false;
       jobs = jobs.filter(isOpen);
       if (jobs.length === 0 || !isDue()) return;
       const failed = jobs.find(({ error }) => error instanceof StepMistake || state.nowNs >= endNs);
@@ -107,13 +114,18 @@ class Repairer {
       job.record = { node: job.node, fromNs: state.nowNs, toNs: state.nowNs, succeeded: false };
       if (records.push(job.record) === 1) state.observations.repairs.push(records);
     }
+    this.#inFlight = job.record;
+    const { healedCount } = state.activeRecording;
     try {
-      await this.#steps.repair(job.node, job.completed);
+      await this.#steps.repair(job.node, job.completed, () => {
+        if (state.activeRecording.healedCount !== healedCount) throw new Error('a fault interrupted the repair');
+      });
       job.record.succeeded = true;
       state.recoveryTimeout?.improved();
     } catch (error) {
       job.error = error as Error;
     }
     job.record.toNs = state.nowNs;
+    this.#inFlight = undefined;
   }
 }

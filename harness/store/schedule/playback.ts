@@ -80,6 +80,8 @@ interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'reco
   readonly time: Time;
   readonly note: (f: string, value: Json) => void;
   readonly signal: AbortSignal;
+  /** See `NemesisOptions`. Only a replay with `roles` can wait; a simulated one repeats the recorded waits. */
+  readonly isRepairing?: () => boolean;
 }
 
 /** The fields of an action that are no part of its target. */
@@ -91,7 +93,7 @@ export async function playActions(
   stage: PlaybackContext,
   roles?: RoleTracker,
 ): Promise<NemesisReport> {
-  const { cluster, signal } = stage;
+  const { cluster, signal, isRepairing } = stage;
   const time = roles?.clock ?? stage.time;
   const hits = new ReplayHits(cluster);
   const observing = hits.observeLinks(actions, roles);
@@ -115,7 +117,12 @@ export async function playActions(
       time,
       actions: roles?.actions ?? actions,
       untilMs: endedMs,
-      retarget: roles && ((starting, active) => roles.retarget(starting, active, signal)),
+      retarget:
+        roles &&
+        (async (starting, active) => {
+          if (isRepairing?.()) await roles.clock.holdUntil(() => !isRepairing(), Number.POSITIVE_INFINITY, signal);
+          return roles.retarget(starting, active, signal);
+        }),
       beforeWait: roles && ((untilMs, active) => roles.followElections(untilMs, active, signal)),
       retargetTriggered: roles && ((injection) => roles.retargetTriggered(injection, signal)),
       onMissedTrigger: (missed) => stage.note(missedTriggerNote, missed),

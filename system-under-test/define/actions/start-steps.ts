@@ -158,6 +158,7 @@ function compileStep(field: Field, given: BootstrapStep, scope: ActionScope): Co
     async run(node, started, context, setting) {
       const id = `${field.join('.')} ${node}`;
       if (context.completed.has(id)) return;
+      context.beforeStep?.();
       const nodes = started.map(({ address, ...others }) => ({ ...others, peer: address }));
       const subject = { node, nodes, peer: nodes.find(({ name }) => name === node)?.peer };
       const { response } = await perform(context.on(on === 'first' ? nodes[0]!.name : node), subject, setting);

@@ -1,4 +1,5 @@
 // A store of sets that is expelled by each restart, and then serves nothing until it is told to rejoin.
+// /prepare/MS takes that long.
 // usage: node expelled.mjs PORT DIRECTORY [forgets]
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -22,6 +23,8 @@ function respond({ method, url }) {
 }
 
 createServer((request, response) => {
+  const [, name, ms] = request.url.split('/');
+  if (name === 'prepare') return setTimeout(() => response.end('null'), Number(ms));
   const [status, body] = respond(request);
   response.writeHead(status).end(JSON.stringify(body));
 }).listen(Number(port), '127.0.0.1');

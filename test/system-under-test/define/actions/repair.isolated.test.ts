@@ -12,9 +12,10 @@ copyFileSync(join(import.meta.dirname, 'expelled.mjs'), join(store.path, 'expell
 
 const command = ['node', 'expelled.mjs', '{{clientPort}}', '{{directory}}'];
 const rejoin = { method: 'POST', path: '/rejoin' };
+const prepare = (ms: number) => ({ method: 'POST', path: `/prepare/${ms}` });
 const repairedNote = expect.stringContaining('the system was repaired');
 
-function run(fields: object = {}, nemesis = 'kill', options: SimulationOptions = {}) {
+function run(fields: object = {}, nemesis = 'kill', options: SimulationOptions = {}, timeLimit = '10s') {
   const system = join(store.path, 'expelled.json');
   const file = {
     name: 'expelled',
@@ -32,7 +33,7 @@ function run(fields: object = {}, nemesis = 'kill', options: SimulationOptions =
     ...fields,
   };
   writeFileSync(system, JSON.stringify(file, null, 2));
-  const load = { workload: 'set', nemesis, rate: 20, timeLimit: '10s', seed: 1 };
+  const load = { workload: 'set', nemesis, rate: 20, timeLimit, seed: 1 };
   return simulatedRun({ ...defaults, ...load, system, environment: 'simulated', bugs: [], options: {} }, options);
 }
 
@@ -71,6 +72,77 @@ test('a repair never begins during a fault, and a replay has the same ones', asy
     ...repairs.slice(0, -1),
     [expect.objectContaining({ succeeded: true })],
   ]);
+});
+
+type Outcome = Awaited<ReturnType<typeof run>>;
+
+/** From the start of the load. */
+function repairsOf({ record, observations: { repairs = [] } }: Outcome) {
+  const loadNs = record.phases.find(({ name }) => name === 'load')!.startNs;
+  return repairs.flat().map(({ fromNs, toNs, succeeded }) => ({
+    fromMs: (fromNs - loadNs) / 1e6,
+    toMs: (toNs - loadNs) / 1e6,
+    succeeded,
+  }));
+}
+
+test.each(['kill', 'kill,pause', 'kill,pause,random-walk'])(
+  '%s waits for a slow repair, also in a replay',
+  async (nemesis) => {
+    const fields = { repair: [prepare(3000), rejoin] };
+    const original = await run(fields, nemesis, {}, '30s');
+    const replay = await run(fields, nemesis, { schedule: original.schedule! }, '30s');
+    for (const outcome of [original, replay]) {
+      const { actions } = outcome.schedule!;
+      const repairs = repairsOf(outcome);
+      expect(actions.some(({ atMs }) => atMs > repairs[0]!.toMs)).toBe(true);
+      for (const { fromMs, toMs } of repairs)
+        expect(actions.filter(({ atMs, untilMs }) => atMs < toMs && untilMs > fromMs)).toEqual([]);
+    }
+  },
+);
+
+test('a fault during a step stops the repair, and a violation is then no proof', async () => {
+  const start = { command: [...command, 'forgets'], nodes: 1 };
+  const { schedule, verdict } = await run({ start }, 'kill,pause');
+  expect(verdict.verdict).toBe('violation');
+  const [kill, pause] = ['kill', 'pause'].map((name) => schedule!.actions.find(({ kind }) => kind === name)!);
+  const actions = [
+    { ...kill!, atMs: 1000, untilMs: 2000 },
+    { ...pause!, atMs: 3000, untilMs: 3100 },
+  ];
+  const replay = await run({ start, repair: [prepare(2000), rejoin] }, 'kill,pause', {
+    schedule: { ...schedule!, actions },
+  });
+  expect(repairsOf(replay).map(({ succeeded }) => succeeded)).toEqual([false, true, true]);
+  expect(replay.verdict.verdict).toBe('undecided');
+  expect(replay.verdict.doubts[0]).toMatchObject({ kind: 'unproven-violation' });
+  expect(replay.verdict.why).toContain('during the repair of n1');
+});
+
+/** The node is killed until the end of the load, so only the last repair brings it back. */
+async function withLastRepair(fields: object) {
+  const { schedule } = await run();
+  const actions = [{ ...schedule!.actions[0]!, atMs: 9000, untilMs: 9900 }];
+  return run(fields, 'kill', { schedule: { ...schedule!, actions, endedMs: 10_000, progressTest: false } });
+}
+
+test('the recovery time includes the last repair', async () => {
+  const { verdict } = await withLastRepair({ repair: [prepare(12_000), rejoin], progress: { within: '20s' } });
+  expect(verdict.findings.filter((finding) => finding.verdict !== 'pass')).toEqual([]);
+  expect(verdict.availability?.recoveryMs).toBeGreaterThanOrEqual(12_000);
+});
+
+test('a node that the last repair brings back after the bound is a violation', async () => {
+  const { verdict } = await withLastRepair({ repair: [prepare(12_000), rejoin], progress: { within: '3s' } });
+  expect(verdict.verdict).toBe('violation');
+  expect(verdict.why).toContain('n1 did not become ready within 3 s');
+});
+
+test('a last repair that exceeds the bound is only suspect if the node was ready in time', async () => {
+  const { verdict } = await withLastRepair({ repair: [rejoin, prepare(12_000)], progress: { within: '3s' } });
+  expect(verdict.verdict).toBe('undecided');
+  expect(verdict.doubts[0]).toMatchObject({ class: 'suspect', what: expect.stringContaining('with its repair') });
 });
 
 test('the timeline shows each repair', async () => {
