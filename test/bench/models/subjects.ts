@@ -8,7 +8,7 @@ import { listings } from './stores/listings.ts';
 import { fencedResource, guardedUpdates, locks } from './stores/locks.ts';
 import { kafka, log } from './stores/logs.ts';
 import { queue } from './stores/queues.ts';
-import { convergentRegisters, deletedKeys, registers, writeOnce } from './stores/registers.ts';
+import { convergentRegisters, deletedKeys, registers, siblingRegisters, writeOnce } from './stores/registers.ts';
 import { calls, echo, placement } from './stores/routing.ts';
 import { sessions } from './stores/sessions.ts';
 import { growingSet } from './stores/sets.ts';
@@ -55,7 +55,7 @@ const stores: Readonly<Record<string, StoreFactory>> = {
   'total-queue': queue({ redelivers: true }),
   'deleted-keys': deletedKeys,
   convergent: convergentRegisters,
-  siblings: convergentRegisters,
+  siblings: siblingRegisters,
   listings,
   queue: queue({ redelivers: true, receipts: true }),
   'queue-order': queue({ redelivers: true, receipts: true }),

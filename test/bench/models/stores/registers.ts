@@ -82,3 +82,18 @@ export const convergentRegisters: StoreFactory = (load) => {
     },
   };
 };
+
+/** A pass needs siblings, so one more key keeps both of its writes. */
+export const siblingRegisters: StoreFactory = (load) => {
+  const store = convergentRegisters(load);
+  const key = 'siblings';
+  const values = [load.unique(), load.unique()];
+  for (const value of values) load.callAndWait({ f: 'write', key, value }, () => ({}));
+  return {
+    ...store,
+    finish() {
+      store.finish?.();
+      load.callAndWait({ f: 'read', key }, () => ({ value: values }));
+    },
+  };
+};
