@@ -109,7 +109,7 @@ async function investigate(directory: string, options: Options): Promise<Investi
   const sufficient = await sufficientFaults({ schedule, momentMs, sought: { kind }, replayer, signal });
   const { found, violations } = sufficient;
   for (const run of [...violations, ...(found ? [found.run] : [])]) await writeReport(run.directory);
-  const result = describe(sufficient);
+  const result = describe(sufficient, signal.aborted);
   const own = [...new Set(schedule.actions.map(basicFaultOf))];
   if (found === undefined) return { result, ...(own.length === 1 && { faults: own }) };
   const story = found.run.verdict.doubts?.[0]?.story;
@@ -119,11 +119,11 @@ async function investigate(directory: string, options: Options): Promise<Investi
 const withFaults = (faults: readonly string[]): string =>
   faults.length === 0 ? 'without faults' : `with only ${formatList(faults)}`;
 
-function describe({ found, clean, violations }: Sufficient): string {
+function describe({ found, clean, violations }: Sufficient, wasStopped: boolean): string {
   const tried = formatList(clean.map(withFaults));
   const ofFound =
     found === undefined
-      ? 'No replay with fewer kinds of fault showed it again.'
+      ? `No replay with fewer kinds of fault showed it again${wasStopped ? ' before the replays were stopped' : ''}.`
       : `It showed again in a replay ${withFaults(found.faults)}.`;
   return [
     ofFound,

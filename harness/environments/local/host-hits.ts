@@ -40,7 +40,7 @@ export class HostHits {
         return {
           kind: 'bypassed',
           what: `${bypass}, so they bypass the links`,
-          remedy: 'make the nodes use TCP or UDP',
+          remedy: 'make the nodes use TCP or UDP, or give each its own socket if they share it by accident',
         };
       // The evidence of a disruption already consists of the nodes' own connections.
       if (effect === 'disrupt') return undefined;
