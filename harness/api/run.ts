@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { IsolationName } from '../../checkers/transactions/isolation.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
-import { activateConfig, registerSystem } from '../config/in-use.ts';
+import { activateConfig, registerSystem, selectSystem } from '../config/in-use.ts';
 import type { LoadApi } from '../config/load.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
 import { describeRun } from '../run/companions/describe.ts';
@@ -135,7 +135,7 @@ export function settingsOf(
   };
   return {
     ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined)),
-    system: typeof system === 'string' ? system : registerSystem(system),
+    system: typeof system === 'string' ? selectSystem(system) : registerSystem(system),
     bugs,
     options: Object.fromEntries(Object.entries(options).map(([name, value]) => [name, String(value)])),
   };

@@ -49,6 +49,12 @@ export function registerSystem(system: DefinedSystem): string {
   return system.name;
 }
 
+/** A call that names a system of the config means that one, even if an earlier call passed an object of the same name. */
+export function selectSystem(name: string): string {
+  if (inUse?.config.systems?.some((system) => system.name === name)) registered.delete(name);
+  return name;
+}
+
 export const ownSystems = (): readonly System[] => [
   ...registered.values(),
   ...(inUse?.config.systems ?? []).map(systemIn).filter(({ name }) => !registered.has(name)),
