@@ -54,9 +54,9 @@ export function asEvent(record: unknown, onUnknownField: (field: string) => void
     // Faults have fields of their own, such as Jepsen's `clock-offsets`, and no verdict depends on them.
     if (read === unknownField && fields.process !== 'nemesis') {
       onUnknownField(field);
-      if (isFlag(content)) {
+      for (const [name, flag] of flagsIn(field, content)) {
         unreadFields ??= {};
-        unreadFields[field] = content;
+        unreadFields[name] = flag;
       }
     }
     if (read === content || read === unknownField) continue;
@@ -70,7 +70,16 @@ export function asEvent(record: unknown, onUnknownField: (field: string) => void
   return complete(isFinal ? { ...(normalized ?? fields), phase: 'final' } : (normalized ?? fields));
 }
 
-export const isFlag = (content: unknown): content is Flag =>
+const maxFlagDepth = 4;
+
+/** The values of an unread field that may hold an outcome. Those inside objects get names such as `response.rows`. */
+export function flagsIn(name: string, content: unknown, depth = 0): [name: string, flag: Flag][] {
+  if (isFlag(content)) return [[name, content]];
+  if (typeof content !== 'object' || content === null || Array.isArray(content) || depth === maxFlagDepth) return [];
+  return Object.entries(content).flatMap(([inner, value]) => flagsIn(`${name}.${inner}`, value, depth + 1));
+}
+
+const isFlag = (content: unknown): content is Flag =>
   typeof content === 'boolean' || typeof content === 'string' || Number.isFinite(content);
 
 const unknownField = Symbol('unknown field');

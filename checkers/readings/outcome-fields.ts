@@ -37,6 +37,12 @@ function looksLikeRefusal(value: Flag): boolean {
   return /\d/.test(String(value)) ? Number(value) <= 0 : !saysApplied(value);
 }
 
+/** The other responses lack the field, or have 0 where this one has a large number, such as MySQL's 1062. */
+function looksLikeErrorCode({ value, outOf }: Group, siblings: readonly Group[]): boolean {
+  if (siblings.flatMap(({ ops }) => ops).length < outOf) return true;
+  return Number(value) >= 100 && siblings.some((other) => Number(other.value) === 0);
+}
+
 /** A failed operation is in no group, because its type already says that it had no effect. */
 export function doubtfulGroups(history: Columns, initial: Value): Group[] {
   const completed = [...history.f.keys()].filter((op) => history.outcome[op] === OK);
@@ -62,9 +68,11 @@ export function doubtfulGroups(history: Columns, initial: Value): Group[] {
       // Every compare-and-set of a short history can have failed, and every read can have missed.
       if (value === false) return !isEverywhere || name === 'cas' || (isMiss && groups.length === 1);
       if (!isOutcome || (isQuery(name) && !isMiss)) return false;
-      const successes = groups.filter((other) => other.name === name && isSuccess(other)).length;
+      const siblings = groups.filter((other) => other.name === name);
+      const successes = siblings.filter(isSuccess).length;
       const standsOut = ops.length >= minOpsWithoutEffect && successes > 0;
-      const isSuspect = successes <= maxSuccessValues && (standsOut || looksLikeRefusal(value));
+      const isSuspect =
+        successes <= maxSuccessValues && (standsOut || looksLikeRefusal(value) || looksLikeErrorCode(group, siblings));
       if (!isSuspect && !isClientError(value)) return false;
       if (ops.length < outOf) return true;
       if (isMiss) return !isEverywhere && foundBy(ops[0]!) !== 'null';

@@ -2,6 +2,7 @@ import { checkOptions, jsonValue, oneOf } from '../framework/options.ts';
 import { withRefusalsFailed } from '../framework/results.ts';
 import { ABSENT, type History, OK } from '../history/history.ts';
 import { LimitReached } from '../linearizability/limits.ts';
+import { otherReadingOf } from '../readings/readings.ts';
 import { pass, undecided, type Verdict, violation } from '../verdict.ts';
 import type { AnomalySearch, LevelSearcher, TransactionOptions } from './anomaly-search.ts';
 import { findCycles } from './cycles.ts';
@@ -94,7 +95,13 @@ export function checkTransactions(
   history: History,
   options: TransactionOptions = {},
 ): TransactionResult {
-  return analyseTransactions(model, history, options).result;
+  const { result } = analyseTransactions(model, history, options);
+  const second = otherReadingOf(history, result.verdict);
+  if (second === undefined) return result;
+  const other = checkTransactions(model, second.history, options);
+  const doubt = second.doubtOf(other.verdict);
+  if (doubt === other.verdict) return other;
+  return doubt === undefined ? result : { verdict: doubt, anomalies: [], violated: [], keys: result.keys };
 }
 
 /** @throws TypeError */

@@ -143,7 +143,7 @@ export class AnyLayoutScan {
 
   /** `first` is the first byte of the current field's value. */
   private isFlag(first: number): boolean {
-    if (first === OPEN_OBJECT || first === OPEN_LIST) return false;
+    if (first === OPEN_OBJECT || first === OPEN_LIST) return first === OPEN_OBJECT;
     const id = this.nameScanner.small;
     this.ignored[id] ||= this.isIgnored(this.names.text(id));
     return first === LETTER_F || !this.ignored[id];

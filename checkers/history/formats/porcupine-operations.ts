@@ -1,4 +1,4 @@
-import { asEvent, isFlag } from '../event.ts';
+import { asEvent, flagsIn } from '../event.ts';
 import { misspelledName } from '../misspelling.ts';
 import { omittedValuesWarning } from '../omitted-values.ts';
 import type { Value } from '../operation.ts';
@@ -132,9 +132,9 @@ function withUnreadFields(completion: Completion, output: Value | undefined): Co
   const { value, rest } = fieldsOf(output, outputFields);
   const isResponse =
     value === undefined && isObject(completion.value) && canonical(completion.value) === canonical(rest);
-  const fields = Object.entries(rest).flatMap(([name, flag]) =>
-    isFlag(flag) && (flag === false || !isResponse) ? [[name, flag]] : [],
-  );
+  const fields = Object.entries(rest)
+    .flatMap(([name, content]) => flagsIn(name, content))
+    .filter(([, flag]) => flag === false || !isResponse);
   return fields.length === 0 ? completion : { ...completion, unreadFields: Object.fromEntries(fields) };
 }
 

@@ -3,7 +3,15 @@ import { describe, expect, test } from 'vitest';
 import { readHistory } from '../../../checkers/history/format.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import type { ReadOptions } from '../../../checkers/history/read-options.ts';
-import { type Checker, isolated, judge, linearizable, setFull, violation } from '../../../checkers/index.ts';
+import {
+  type Checker,
+  checkTransactions,
+  isolated,
+  judge,
+  linearizable,
+  setFull,
+  violation,
+} from '../../../checkers/index.ts';
 import { jepsenLines } from '../../../harness/report/export/jepsen.ts';
 
 type Errors = NonNullable<ReadOptions['errors']>;
@@ -155,6 +163,10 @@ test.for<[object[], string]>([
   [[{ status: 200 }, { status: 201 }, { status: 200 }], 'violation'],
   [[{ status: 504 }, { status: 504 }, { status: 200 }], 'undecided'],
   [[{ status: 'ok' }, { status: 'conflict' }, {}], 'undecided'],
+  [[{ errno: 0 }, { errno: 1062 }, { errno: 0 }], 'undecided'],
+  [[{}, { code: 'E11000' }, {}], 'undecided'],
+  [[{ response: { rows: 1 } }, { response: { rows: 0 } }, {}], 'undecided'],
+  [[{ response: { ms: 12 } }, { response: { ms: 9 } }, { response: { ms: 7 } }], 'violation'],
 ])('a stale read among three operations with %j is %s', ([[first, second, third], expected]) => {
   const events = [...call('write', 1, 1, first), ...call('write', 2, 2, second), ...call('read', null, 1, third)];
   expect(verdictOf(events).kind).toBe(expected);
@@ -164,6 +176,13 @@ test('a count of rows holds the outcome of writes, although it varies among read
   const reads = Array.from({ length: 12 }, (_, rows) => call('read', null, 1, { rows })).flat();
   const events = [...call('write', 1, 1, { rows: 1 }), ...reads, ...call('write', 2, 2, { rows: 0 }), ...reads];
   expect(verdictOf(events).kind).toBe('undecided');
+});
+
+test('the meaning of a field inside an object can be stated', () => {
+  const writes = [1, 0, 1, 0].flatMap((rows, at) => call('write', at, at, { response: { rows } }));
+  const events = [...writes, ...call('read', null, 2)];
+  expect(verdictOf(events).kind).toBe('undecided');
+  expect(verdictOf(events, { 'write.response.rows=0': 'fail' }).kind).toBe('pass');
 });
 
 test('a value that all deletes have may be a refusal', () => {
@@ -189,6 +208,13 @@ describe('a checker without a model', () => {
     expect(checker.check(historyOf(events), limits).verdict.kind).toBe('undecided');
     expect(verdictOf(events, { [`${f}.rows=0`]: 'fail' }, checker).kind).toBe('pass');
     expect(verdictOf(events, { [`${f}.rows`]: 'ok' }, checker).kind).toBe('violation');
+  });
+
+  test('includes a direct call of checkTransactions', () => {
+    const events = [...append(1, { rows: 1 }), ...append(2, { rows: 0 }), ...list([1])];
+    const check = (errors?: Errors) => checkTransactions('list-append', historyOf(events, errors));
+    expect(check()).toMatchObject({ verdict: { kind: 'undecided' }, violated: [] });
+    expect(check({ 'txn.rows': 'ok' }).verdict.kind).toBe('violation');
   });
 
   test("that is the user's own gets them from judge", () => {
