@@ -54,7 +54,7 @@ const conflicts: Situation = {
   whyImpossible: (history) => (replicasIn(history).size === 1 ? 'one node served all requests' : undefined),
 };
 
-/** A store that keeps only the last writer's value loses no write provably, so only siblings tell it apart. */
+/** A store that keeps only the last writer's value loses no write provably, so a pass needs siblings. */
 const siblings: Situation = {
   name: 'keys with siblings',
   isMain: true,

@@ -1,4 +1,4 @@
-// A store of sets that is expelled by each restart, and then serves nothing until it is told to rejoin.
+// A store of sets that is expelled by each restart, and then serves nothing until a request makes it rejoin.
 // /prepare/MS takes that long.
 // usage: node expelled.mjs PORT DIRECTORY [forgets]
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
