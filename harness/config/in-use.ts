@@ -51,7 +51,7 @@ export function registerSystem(system: DefinedSystem): string {
 
 /** A call that names a system of the config means that one, even if an earlier call passed an object of the same name. */
 export function selectSystem(name: string): string {
-  if (inUse?.config.systems?.some((system) => system.name === name)) registered.delete(name);
+  if (inUse?.config.systemNames?.includes(name)) registered.delete(name);
   return name;
 }
 

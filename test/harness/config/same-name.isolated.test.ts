@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { defineSystem } from '../../../harness/api/index.ts';
 import { settingsOf } from '../../../harness/api/run.ts';
-import { activateConfig, ownSystems } from '../../../harness/config/in-use.ts';
+import { activateConfig } from '../../../harness/config/in-use.ts';
+import { systemNamed } from '../../../harness/config/systems.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 
 const systemFile = `
@@ -31,7 +32,7 @@ test('a name selects the system of the config, also after a call with an object 
   });
 
   settingsOf({ system: object });
-  expect(ownSystems().map(({ summary }) => summary)).toEqual(['from the call']);
+  expect(systemNamed('mine').summary).toBe('from the call');
   settingsOf({ system: 'mine' });
-  expect(ownSystems().map(({ summary }) => summary)).toEqual(['from the config']);
+  expect(systemNamed('mine').summary).toBe('from the config');
 });
