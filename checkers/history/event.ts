@@ -74,7 +74,8 @@ const maxFlagDepth = 4;
 
 /** The values of an unread field that may hold an outcome. Those inside objects get names such as `response.rows`. */
 export function flagsIn(name: string, content: unknown, depth = 0): [name: string, flag: Flag][] {
-  if (isFlag(content)) return [[name, content]];
+  const isFraction = typeof content === 'number' && !Number.isInteger(content);
+  if (isFlag(content)) return depth > 0 && isFraction ? [] : [[name, content]];
   if (typeof content !== 'object' || content === null || Array.isArray(content) || depth === maxFlagDepth) return [];
   return Object.entries(content).flatMap(([inner, value]) => flagsIn(`${name}.${inner}`, value, depth + 1));
 }

@@ -34,6 +34,10 @@ const LETTER_F = 102;
 const SECOND_DIGITS = 10;
 const EPOCH_DIGITS = 19;
 
+/** A string, a boolean, or a number whose value may be whole. */
+const flagInObject = /:\s*(?:["tf]|-?\d+(?:\.0*)?\s*[,}]|-?[\d.]+[eE])/;
+const decoder = new TextDecoder();
+
 /**
  * Fills an `EventScan` from a line with any order of fields, spaces and unknown fields, and without `index` or `time`.
  * The full parser accepts every line that this accepts, with the same result.
@@ -133,17 +137,21 @@ export class AnyLayoutScan {
       }
       case TIME:
         return this.time(at);
-      case SKIPPED:
-        this.hasFlag ||= this.isFlag(bytes[at]!);
-        return skipValue(bytes, at);
+      case SKIPPED: {
+        const end = skipValue(bytes, at);
+        if (end !== ABSENT) this.hasFlag ||= this.mayHaveFlag(at, end);
+        return end;
+      }
       default:
         return this.label(code, at);
     }
   }
 
-  /** `first` is the first byte of the current field's value. */
-  private isFlag(first: number): boolean {
-    if (first === OPEN_OBJECT || first === OPEN_LIST) return first === OPEN_OBJECT;
+  /** For the value of the current field, between these positions. */
+  private mayHaveFlag(at: number, end: number): boolean {
+    const first = this.bytes[at];
+    if (first === OPEN_LIST) return false;
+    if (first === OPEN_OBJECT) return flagInObject.test(decoder.decode(this.bytes.subarray(at, end)));
     const id = this.nameScanner.small;
     this.ignored[id] ||= this.isIgnored(this.names.text(id));
     return first === LETTER_F || !this.ignored[id];
