@@ -1,5 +1,5 @@
 /** Redis with replicas, tested through its npm client. Reads from a replica may be stale. */
-import { defineConfig, defineSystem } from 'faultline';
+import { defineConfig, defineSystem, didNotHappen } from 'faultline';
 import { createClient } from 'redis';
 
 const primary = 'n1';
@@ -7,6 +7,11 @@ const primary = 'n1';
 const swap = `if (redis.call('GET', KEYS[1]) or 'null') ~= ARGV[1] then return 0 end
 redis.call('SET', KEYS[1], ARGV[2])
 return 1`;
+
+// Each operation connects before it sends anything.
+const notSent = (error: Error): never => {
+  throw didNotHappen(error);
+};
 
 const redis = defineSystem({
   name: 'redis-replicas',
@@ -29,16 +34,18 @@ const redis = defineSystem({
   },
   operations: {
     async read(nearest, { key }, { options, connect }) {
-      const client = options.reads === 'replica' ? nearest : await connect(primary);
+      const client = options.reads === 'replica' ? nearest : await connect(primary).catch(notSent);
       return JSON.parse((await client.get(key)) ?? 'null');
     },
     async write(_, { key, value }, { connect }) {
-      await (await connect(primary)).set(key, JSON.stringify(value));
+      const client = await connect(primary).catch(notSent);
+      await client.set(key, JSON.stringify(value));
     },
     async cas(_, { key, from, to }, { connect }) {
       const before = JSON.stringify(from);
       const after = JSON.stringify(to);
-      return (await (await connect(primary)).eval(swap, { keys: [key], arguments: [before, after] })) === 1;
+      const client = await connect(primary).catch(notSent);
+      return (await client.eval(swap, { keys: [key], arguments: [before, after] })) === 1;
     },
   },
 });

@@ -90,8 +90,13 @@ export const callContext = <Client>({
   node,
   nodes,
   signal,
-  connect: async (other) => (await connection(other)).client(),
+  connect: async (other) => (await connection(other)).client().catch(rethrowAsIndeterminate),
 });
+
+/** The operation may already have written through another client, and a definite failure would be retried. */
+function rethrowAsIndeterminate(error: Error): never {
+  throw new OperationError(error.message, { cause: error });
+}
 
 /** Reads `didNotHappen` structurally, because the error may come from another copy of this package. */
 function rethrowAsOperationError(error: unknown): never {

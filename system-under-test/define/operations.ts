@@ -8,7 +8,7 @@ export interface CallContext<Client> {
   readonly node: string;
   /** All nodes, `node` first. */
   readonly nodes: readonly string[];
-  /** Returns a client that is connected to another node. */
+  /** Returns a client that is connected to another node. Its error is indeterminate, unless passed to `didNotHappen`. */
   readonly connect: (node: string) => Promise<Client>;
   /** Aborted when the operation has finished or timed out, or when its subscription has ended. */
   readonly signal: AbortSignal;

@@ -52,6 +52,17 @@ test.each<[OperationName, Operation, Json, object]>([
 const transport = { close: async () => undefined } as Transport;
 const time = { nowNs: () => 0 };
 
+test('a failure to connect to another node does not show that the operation had no effect', async () => {
+  const connect = ({ node }: { node: string }) => (node === 'n1' ? {} : Promise.reject(new Error('refused')));
+  const slotOf = (node = 'n1') => new ClientSlot({ connect }, { node, host: '', port: 0, options: {} });
+  const write = adaptOperation('write', (_client, _args, context) => context.connect('n2'), { options: {}, scope: '' });
+  const context = { connection: async (node?: string) => slotOf(node) };
+  await expect(write({ f: 'write', key: 'x', value: 1 }, context as never)).rejects.toMatchObject({
+    message: 'no connection: refused',
+    didNotHappen: false,
+  });
+});
+
 describe('an operation without a result', () => {
   function write(given: unknown, keepsAllFields: boolean) {
     const slot = new ClientSlot({ connect: () => ({}) }, { node: 'n1', host: '', port: 0, options: {} });
