@@ -168,6 +168,9 @@ export type OperationName = keyof typeof operationForms;
 /** Whether the HTTP contract of `serves` has a route for the operation. */
 export const canBeServed = (name: OperationName): boolean => !/^(feed|scan)-|-abort$/.test(name);
 
+/** Whether the operation only reads, so that repeating its requests changes nothing that a checker sees. */
+export const isQuery = (name: OperationName): boolean => /read$|^scan-|^job-status$|^idempotent-effects$/.test(name);
+
 export const formOf = (name: OperationName): OperationForm => operationForms[name];
 
 /** The arguments available to an operation's request. */

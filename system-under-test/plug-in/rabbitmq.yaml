@@ -43,7 +43,7 @@ probe:
 
 ownOperations:
   enqueue:
-    - request:
+    - request: &publish
         method: POST
         path: /api/exchanges/%2f/amq.default/publish
         body:
@@ -63,7 +63,13 @@ ownOperations:
       harmless: true
       answers:
         - when: status in [201, 204]
-          again: true
+          next: {}
+    - request: *publish
+      answers:
+        - when: status = 200 and body.routed = true
+          ok: true
+        - when: status = 200 and body.routed = false
+          unknown: '"the new queue is not ready"'
   dequeue:
     request:
       method: POST

@@ -14,7 +14,7 @@ import {
   responseNames,
 } from '../compiler.ts';
 import { requireIdentified } from '../identified-operations.ts';
-import { formOf, type OperationName, ownArguments } from '../operation-forms.ts';
+import { formOf, isQuery, type OperationName, ownArguments } from '../operation-forms.ts';
 import { hasRuleFor } from '../redirects.ts';
 import type { Field } from '../source.ts';
 import { compileStatusReader, type StatusReader } from '../status.ts';
@@ -27,6 +27,8 @@ export interface CompiledStep {
   readonly request: Program<HttpRequest>;
   readonly rules: Rules;
   readonly harmless: boolean;
+  /** Whether `again` may send it once more after it has succeeded. */
+  readonly isRepeatable: boolean;
   /** Whether one of its rules uses `$number`. */
   readonly convertsNumbers: boolean;
   readonly places: Omit<Origin, 'rule' | 'status'>;
@@ -82,6 +84,11 @@ export function readsVersions({ operations }: SystemFile): boolean {
   const { read = [] } = operations as { readonly read?: Step | readonly Step[] };
   return [read].flat().some(({ answers }) => answers.some(({ version }) => version !== undefined));
 }
+
+const hasSafeMethod = ({ request }: Step): boolean => ['GET', 'HEAD'].includes(request.method);
+
+/** Some APIs also write with GET, so the method shows a read only beside a request with another method. */
+const readsByMethod = (step: Step, all: readonly Step[]): boolean => hasSafeMethod(step) && !all.every(hasSafeMethod);
 
 const anyResponse: StatusTemplate = { request: { method: 'GET', path: '/' }, ready: true };
 
@@ -147,6 +154,7 @@ export function compileFile(yaml: LocatedYaml, declared: SystemFile, compiler: C
     // Otherwise each repetition would be a new request, and look like a bug of the system.
     if (hasId && ![given].flat().some(({ request }) => /\brequestId\b/.test(JSON.stringify(request))))
       throw yaml.error(field, "this operation is listed in 'requestIds', so its request must use {{requestId}}");
+    const onlyReads = field[0] === 'operations' && isQuery(field[1] as OperationName);
     const known = [...names, ...(hasId ? ['requestId'] : [])];
     return (Array.isArray(given) ? (given as readonly Step[]) : [given as Step]).map((step, at, all) => {
       const where = Array.isArray(given) ? [...field, at] : field;
@@ -154,6 +162,7 @@ export function compileFile(yaml: LocatedYaml, declared: SystemFile, compiler: C
         request: requestAt([...where, 'request'], step.request, known),
         rules: rulesAt(where, step.answers, [...known, ...responseNames]),
         harmless: step.harmless,
+        isRepeatable: step.harmless || onlyReads || readsByMethod(step, all),
         convertsNumbers: JSON.stringify([step.answers, declared.answers]).includes('$number'),
         places: {
           path: yaml.placeOf([...where, 'request', 'path']),

@@ -45,7 +45,9 @@ const rule = fields({
   again: z
     .literal(true)
     .optional()
-    .describe('the request lost a race with another client and had no effect: restart from the first request'),
+    .describe(
+      'the request lost a race with another client and had no effect: restart from the first request. The earlier requests must be harmless',
+    ),
 }).refine(
   (given) => outcomes.filter((outcome) => given[outcome] !== undefined).length === 1,
   `a rule needs exactly one of ${outcomes.join(', ')}`,

@@ -79,6 +79,8 @@ export class HttpOperation {
     let names = noNames;
     /** True while no completed request has had a visible effect. */
     let hadNoEffect = true;
+    /** The first completed request that must not be sent again. */
+    let applied: CompiledStep | undefined;
     for (let at = 0; ; ) {
       const step = this.#steps[at]!;
       const known = names === noNames ? args : { ...args, ...names };
@@ -106,9 +108,14 @@ export class HttpOperation {
         case 'next':
           names = { ...names, ...reading.value };
           hadNoEffect &&= step.harmless;
+          if (!step.isRepeatable) applied ??= step;
           at++;
           break;
         case 'again':
+          if (applied !== undefined) throw unknown(whyNotRepeated(reading.place, applied), origin, 'unreadable');
+          // The rule describes only the last hop.
+          if (redirects.mayHaveHappened && !step.isRepeatable)
+            throw new OperationError(redirects.describe(httpError(response.status, 'not repeated')), { origin });
           names = noNames;
           at = 0;
           break;
@@ -239,6 +246,9 @@ const originOf = ({ places }: CompiledStep, { status }: HttpResponse, rule = pla
 
 const unknown = (message: string, origin: Origin, misread: Misreading | undefined, cause?: unknown): OperationError =>
   new OperationError(message, { origin, misread, cause });
+
+const whyNotRepeated = (rule: string, { places }: CompiledStep): string =>
+  `${rule}: 'again' would repeat the request at ${places.path}, which may have had an effect: mark that request 'harmless' if it never has one, or else replace 'again' with 'unknown'`;
 
 const misreadingOf = ({ unframed }: HttpResponse): Misreading => (unframed ? 'truncated' : 'unreadable');
 

@@ -66,6 +66,15 @@ describe('an operation', () => {
   });
 
   test.each([
+    [307, 'ok', 3],
+    [302, 'info', 2],
+  ])('that is rejected with `again` after a %i is %s', async (status, type, requests) => {
+    const file = store('{ when: status = 409, again: true }');
+    const result = await perform(file, 'write', toLeader(status), response(409), response(200));
+    expect([result.type, result.sent.length]).toEqual([type, requests]);
+  });
+
+  test.each([
     [307, 'info', refused],
     [308, 'fail', response(503)],
     [301, 'info', refused],

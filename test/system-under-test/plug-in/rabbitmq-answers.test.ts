@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { systemNamed } from '../../../harness/config/systems.ts';
-import { outcomeOf, requestOf } from '../contract/exchange.ts';
+import { exchange, outcomeOf, requestOf } from '../contract/exchange.ts';
 
 const rabbitmq = (queues: string) => systemNamed('rabbitmq').configured!({ queues });
 const dequeue = { f: 'dequeue', key: 'q1' };
@@ -11,6 +11,15 @@ test('a dequeue is final on a quorum queue and unconfirmed on a classic one', as
   const classic = (await outcomeOf(rabbitmq('classic'), dequeue, delivered)) as { readonly value?: unknown };
   // With a receipt, the workload would try to acknowledge it.
   expect(classic.value).toEqual({ element: 14 });
+});
+
+test('an enqueue that finds no queue creates it, and publishes once more', async () => {
+  const published = (routed: boolean) => ({ status: 200, body: { routed } });
+  const responses = [published(false), { status: 201, body: null }, published(true)];
+  const { requests, outcome } = await exchange(rabbitmq('quorum'), { f: 'enqueue', key: 'q1', value: 1 }, responses);
+  expect(requests.map(({ method }) => method)).toEqual(['POST', 'PUT', 'POST']);
+  expect(requests[2]).toEqual(requests[0]);
+  expect(outcome.kind).toBe('ok');
 });
 
 test('a classic queue keeps a message until the management API has received it', async () => {

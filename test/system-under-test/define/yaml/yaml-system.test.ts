@@ -209,6 +209,47 @@ describe('an operation of several requests', () => {
   });
 });
 
+describe('the rule again', () => {
+  const write: Operation = { f: 'write', key: 'x', value: 1 };
+  const first = (method: string, more = '') =>
+    `{ request: { method: ${method}, path: /first }, answers: [{ next: {} }]${more} }`;
+  const last = (method: string, more = '') =>
+    `{ request: { method: ${method}, path: /last }, answers: [{ when: status = 200, ok: 1 }, { again: true }]${more} }`;
+  const systemWith = (name: string, steps: readonly string[]) => bound(`${head}\n  ${name}: [${steps.join(', ')}]\n`);
+  const losingOnce = (steps: readonly string[]): HttpResponse[] => [
+    ...steps.slice(1).map(() => responseWith(200)),
+    responseWith(409),
+    ...steps.map(() => responseWith(200)),
+  ];
+
+  test.each([
+    ['a write before a poll', [first('PUT'), last('GET')]],
+    ['a write before a harmless poll', [first('PUT'), last('GET', ', harmless: true')]],
+    ['a write before another write', [first('POST'), last('POST')]],
+    ['a write between a read and a poll', [first('GET', ', harmless: true'), first('PUT'), last('GET')]],
+    ['a GET in an API that writes with GET', [first('GET'), last('GET')]],
+  ])('does not repeat %s', async (_, steps) => {
+    const { requests, outcome } = await exchange(systemWith('write', steps), write, losingOnce(steps));
+    expect(requests).toHaveLength(steps.length);
+    expect(outcome).toMatchObject({
+      kind: 'info',
+      misread: 'unreadable',
+      error: expect.stringMatching(/^it\.yaml:\d+:\d+: 'again' would repeat the request at it\.yaml:\d+:\d+, /),
+    });
+  });
+
+  test.each([
+    ['a harmless request', 'write', [first('POST', ', harmless: true'), last('POST')]],
+    ['a GET before a conditional write', 'write', [first('GET'), last('PUT')]],
+    ['the request that it rejects', 'write', [last('PUT')]],
+    ['any request of a read', 'read', [first('POST'), last('GET')]],
+  ])('repeats %s', async (_, f, steps) => {
+    const { requests, outcome } = await exchange(systemWith(f, steps), { ...write, f }, losingOnce(steps));
+    expect(requests).toHaveLength(2 * steps.length);
+    expect(outcome.kind).toBe('ok');
+  });
+});
+
 test('a custom operation records its result as the value', async () => {
   const system = bound(`name: it
 summary: a system
