@@ -1,10 +1,10 @@
 /** An option may hold a credential. No stored run and no printed command has its value, so a replay asks for it. */
 
 import type { System } from '../../system-under-test/contract/system.ts';
-import { masked, SecretValues } from '../../system-under-test/define/secret-values.ts';
+import { minDistinctLength, type Secret } from '../../system-under-test/define/secret-values.ts';
 import { isCredential, secretPathOf } from '../../system-under-test/define/setup/secret-names.ts';
-import { hasInheritedSecret, inheritedSecrets } from './inherited-secrets.ts';
-import { secretsInVariable } from './secret-shapes.ts';
+import { environmentSecrets, hideOnTerminal } from './known-secrets.ts';
+import { secretsOfDefined } from './secret-sources.ts';
 
 type Options = Readonly<Record<string, string>>;
 
@@ -16,18 +16,19 @@ interface WithOptions {
 
 export const hiddenValue = '***';
 
-/** Under another secret name, a shorter value is rather a mode, as in `auth=basic`. */
-const minTokenLength = 12;
 const passwordName = /pass|pwd|secret/i;
 const passwordInUrl = /:\/\/[^\s:/@]*:[^\s/@]+@/;
 
+/** Under another secret name than a password's, a short value is rather a mode, as in `auth=basic`. */
 const hasSecretForm = (name: string, value: string): boolean =>
   passwordInUrl.test(value) ||
   (isCredential(value, secretPathOf(name)) &&
     !/^(none|off|on|disabled|enabled|required)$/i.test(value) &&
-    (passwordName.test(name) || value.length >= minTokenLength));
+    (passwordName.test(name) || value.length >= minDistinctLength));
 
-const isSecret = (name: string, value: string): boolean => hasSecretForm(name, value) || hasInheritedSecret(value);
+const isSecret = (name: string, value: string): boolean =>
+  hasSecretForm(name, value) ||
+  environmentSecrets().list.some(([secret, scope]) => scope === 'own' && value.includes(secret));
 
 /** The values that a system declares for its options. */
 export function declaredValues(options: System['options']): { secret: string[]; ordinary: string[] } {
@@ -37,11 +38,9 @@ export function declaredValues(options: System['options']): { secret: string[]; 
   return values;
 }
 
-/** A list of systems, or an error about an option, would print these values. */
-export function hideDeclaredValues(system: System): System {
-  for (const secret of declaredValues(system.options).secret.flatMap(secretsInVariable)) knownSecrets.add(secret);
-  return system;
-}
+/** Of a URL, only the credentials are hidden. */
+export const secretsOfOption = (value: string): Secret[] =>
+  secretsOfDefined(value.includes('://') ? '' : 'password', value);
 
 export const valuesOf = (option: System['options'][string] | undefined): string[] =>
   [option?.default, ...(option?.values ?? []), ...(option?.worthTrying ?? [])].filter((value) => value !== undefined);
@@ -69,20 +68,8 @@ const remembered = new Map<string, string>();
 export function rememberSecrets({ options, seed }: WithOptions): void {
   for (const [name, value] of Object.entries(options))
     if (value !== hiddenValue && isSecret(name, value)) remembered.set(name, value).set(`${seed} ${name}`, value);
-  for (const value of secretsIn(options).flatMap(secretsInVariable)) knownSecrets.add(value);
+  hideOnTerminal(secretsIn(options).flatMap(secretsOfOption));
 }
-
-const ofRuns = new SecretValues();
-/** A process may execute any number of runs, each with new passwords. */
-const maxSpellings = 5000;
-
-/** The secrets that this process knows outside a run: those of its environment, and of the runs that it has planned. */
-export const knownSecrets = {
-  add(secret: string): void {
-    if (ofRuns.size < maxSpellings) ofRuns.addWithBase64(secret);
-  },
-  redact: (text: string): string => masked(text, [...inheritedSecrets().spansIn(text), ...ofRuns.spansIn(text)]),
-};
 
 /** Fills in the hidden values that are `given`, or else remembered. */
 export function withKnownSecrets<Request extends WithOptions>(request: Request, given: Options = {}): Request {

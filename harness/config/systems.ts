@@ -15,7 +15,8 @@ import { readTextFile } from '../support/text-file.ts';
 import { builtInSystems, pluggedIn } from './built-in-systems.ts';
 import { clientsByProgram } from './client-program.ts';
 import { configInUse, configPath, ownSystems } from './in-use.ts';
-import { hideDeclaredValues } from './secret-options.ts';
+import { hideOnTerminal, learnEnvFiles } from './known-secrets.ts';
+import { declaredValues, secretsOfOption } from './secret-options.ts';
 import { stdioSystemsOf } from './stdio-systems.ts';
 import { systemFields } from './system-fields.ts';
 
@@ -26,8 +27,16 @@ const ownNames = (): readonly string[] => [
 ];
 
 /** Finds a system by name or by the path of its system file. @throws UsageError */
-export const systemNamed = (name: string, runSecret?: string): System =>
-  hideDeclaredValues(findSystem(name, runSecret));
+export function systemNamed(name: string, runSecret?: string): System {
+  // An error in the file may already quote a secret.
+  if (!builtInSystems.includes(name))
+    for (const folder of new Set([resolve(), resolve(dirname(systemFileOf(name) ?? configPath() ?? ''))]))
+      learnEnvFiles(folder);
+  const system = findSystem(name, runSecret);
+  // A list of systems, or an error about an option, would print these values.
+  hideOnTerminal(declaredValues(system.options).secret.flatMap(secretsOfOption));
+  return system;
+}
 
 /** For reading what a system declares. It has no secret of its own, so its file is compiled only once. */
 export const declaredSystem = (name: string): System => systemNamed(name, simulatedSecret);

@@ -59,9 +59,9 @@ export function outcomeOf({ state, observations: observed, statements }: Uncheck
   // An interrupt may also arrive during an earlier attempt at this check.
   const interrupt = interrupted === undefined ? [] : [{ kind: 'interrupted' as const, what: interrupted }];
   const observations = redactor.record({ ...observed, incidents: [...observed.incidents, ...interrupt] });
-  const record = redactor.record(recordOf(state));
+  const record = redactor.record(recordOf(state), 'own');
   // It also quotes values from the history.
-  const verdict = redactor.record(checkRun(state, { run: record, observations, schedule }, statements));
+  const verdict = redactor.record(checkRun(state, { run: record, observations, schedule }, statements), 'own');
   const outcome = { record, verdict, schedule, observations, crashes: crashesIn(observations) };
   const infrastructureError = infrastructureErrorIn(observations);
   return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError };

@@ -10,7 +10,7 @@ import { clientNodes, managedNodes } from '../../system-under-test/contract/topo
 import { withRequestTimeout } from '../client/request-timeout.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { configArguments } from '../config/in-use.ts';
-import { markPublic } from '../config/inherited-secrets.ts';
+import { markPublic } from '../config/known-secrets.ts';
 import { networks, type RunPlan, type RunRequest } from '../config/request.ts';
 import {
   declaredValues,

@@ -1,5 +1,6 @@
 import { type ErrorDetails, type OperationContext, OperationError, type Perform } from '../contract/operation.ts';
 import type { System } from '../contract/system.ts';
+import { stringsIn } from './secret-values.ts';
 
 export type Redact = (text: string) => string;
 
@@ -17,12 +18,8 @@ function redacting(perform: Perform, hide: Redact, written: Set<string>): Perfor
     JSON.parse(JSON.stringify(given), (_, value) =>
       typeof value === 'string' && !written.has(value) ? hide(value) : value,
     );
-  function addWritten(value: unknown): void {
-    if (typeof value === 'object') Object.values(value ?? {}).forEach(addWritten);
-    else if (typeof value === 'string' && hide(value) !== value) written.add(value);
-  }
   return async (operation, context) => {
-    addWritten(operation);
+    for (const text of stringsIn(operation)) if (hide(text) !== text) written.add(text);
     const { emit } = context;
     const hiding: OperationContext =
       emit === undefined

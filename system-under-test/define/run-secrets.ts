@@ -1,6 +1,6 @@
 import type { Json } from '../contract/json.ts';
 import type { SavedSecrets } from '../contract/start-steps.ts';
-import { minEmbeddedLength, SecretValues } from './secret-values.ts';
+import { minEmbeddedLength, SecretValues, stringsIn } from './secret-values.ts';
 import { warnOnce } from './warn-once.ts';
 
 /** Each secret slows down the redaction of every error. */
@@ -37,13 +37,8 @@ export class RunSecrets implements SavedSecrets {
   readonly save = (secrets: Readonly<Record<string, Json>>): void => {
     Object.assign(this.values, secrets);
     Object.assign(this.saved, secrets);
-    for (const text of textsIn(secrets)) this.#hidden.addWithBase64(text);
+    for (const text of stringsIn(secrets)) this.#hidden.addWithBase64(text);
   };
 
   readonly redact = (text: string): string => this.#hidden.redact(text);
-}
-
-function textsIn(value: Json): string[] {
-  if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }

@@ -8,6 +8,17 @@ export const isTrivial = (value: string): boolean => value.length < 3 || /^(true
 
 /** A shorter secret is recognized only as a whole word. */
 export const minEmbeddedLength = 6;
+/** The same for a secret that may also be an unrelated word or number. */
+export const minDistinctLength = 12;
+
+/**
+ * `output` comes from the system, as a log does. A `message` is faultline's, but may quote raw output. faultline's `own`
+ * text quotes only redacted output. A secret is searched in its scope, and in the kinds of text after it.
+ */
+const scopes = ['own', 'message', 'output'] as const;
+export type Scope = (typeof scopes)[number];
+export type Secret = readonly [value: string, scope: Scope];
+
 /** The beginning by which a secret is found, even if the rest is cut off. */
 const headLength = 4;
 /** An excerpt may end inside an escape. */
@@ -75,6 +86,13 @@ export function matchAt(sticky: RegExp, text: string, at: number): RegExpExecArr
   return sticky.exec(text);
 }
 
+export function stringsIn(value: unknown, found: string[] = []): string[] {
+  if (typeof value === 'string') found.push(value);
+  else if (typeof value === 'object' && value !== null)
+    for (const inner of Array.isArray(value) ? value : Object.values(value)) stringsIn(inner, found);
+  return found;
+}
+
 export type Span = [start: number, end: number];
 
 /** Spans may overlap, so that hiding one secret cannot expose the rest of another. */
@@ -88,21 +106,25 @@ export function masked(text: string, spans: readonly Span[]): string {
   return shown + text.slice(from);
 }
 
-class Secret {
+class Spelling {
   /** Its beginning, if that has only one spelling. */
   readonly literalHead: string | undefined;
+  readonly scope: Scope;
   readonly #value: string;
+  readonly #isWord: boolean;
   readonly #head: RegExp;
   readonly #tail: readonly RegExp[];
 
-  constructor(value: string) {
+  constructor(value: string, scope: Scope, isWord: boolean) {
     const all = value.match(units)!;
     const head = all.slice(0, headLength).map(sourceOf).join('');
     // Checkers read the status in an error message.
     const wordStart = '(?<!HTTP )(?<=^|[^a-zA-Z\\d]|%[\\dA-Fa-f]{2}|\\\\[nrt])';
     this.literalHead = /^[a-z\d]{4}/i.exec(value)?.[0];
     this.#value = value;
-    this.#head = new RegExp(value.length < minEmbeddedLength ? wordStart + head : head, 'g');
+    this.scope = scope;
+    this.#isWord = isWord;
+    this.#head = new RegExp(this.#isWord ? wordStart + head : head, 'g');
     this.#tail = all.slice(headLength).map(patternOf);
   }
 
@@ -110,7 +132,7 @@ class Secret {
     const spans: Span[] = [];
     for (let head = matchAt(this.#head, text, 0); head !== null; ) {
       const end = this.#endOf(text, head);
-      const isInWord = this.#value.length < minEmbeddedLength && /[a-z\d]/i.test(text.charAt(end ?? 0));
+      const isInWord = this.#isWord && /[a-z\d]/i.test(text.charAt(end ?? 0));
       if (end !== undefined && !isInWord) spans.push([head.index, end]);
       head = matchAt(this.#head, text, end ?? head.index + 1);
     }
@@ -132,53 +154,28 @@ class Secret {
   }
 }
 
-/** Rules out most secrets in one pass over a text. An environment has hundreds of spellings. */
-class HeadIndex {
-  readonly size: number;
-  readonly #byHead = new Map<string, Secret[]>();
-  readonly #others: Secret[] = [];
-  readonly #anyHead: RegExp;
-
-  constructor(secrets: readonly Secret[]) {
-    this.size = secrets.length;
-    for (const secret of secrets) {
-      const head = secret.literalHead;
-      if (head === undefined) this.#others.push(secret);
-      else this.#byHead.set(head, [...(this.#byHead.get(head) ?? []), secret]);
-    }
-    this.#anyHead = new RegExp([...this.#byHead.keys()].join('|') || '(?!)', 'g');
-  }
-
-  candidatesIn(text: string): Secret[] {
-    const heads = new Set<string>();
-    for (let head = matchAt(this.#anyHead, text, 0); head !== null; head = matchAt(this.#anyHead, text, head.index + 1))
-      heads.add(head[0]);
-    return [...this.#others, ...[...heads].flatMap((head) => this.#byHead.get(head) ?? [])];
-  }
-}
-
 export class SecretValues {
-  readonly #secrets = new Map<string, Secret>();
-  #index: HeadIndex | undefined;
+  readonly #secrets = new Map<string, Spelling>();
+  /** Rules out most secrets in one pass over a text. An environment has hundreds of spellings. */
+  #index: { readonly byHead: Map<string | undefined, Spelling[]>; readonly anyHead: RegExp } | undefined;
 
   constructor(values: readonly string[] = []) {
     for (const value of values) this.add(value);
   }
 
-  add(given: string): void {
+  add(given: string, scope: Scope = 'own'): void {
     const value = given.trim();
-    if (isTrivial(value) || this.#secrets.has(value)) return;
-    this.#secrets.set(value, new Secret(value));
+    if (isTrivial(value)) return;
+    this.#addSpelling(value, scope, value.length < (scope === 'own' ? minEmbeddedLength : minDistinctLength));
     if (value.length < minEmbeddedLength) return;
     // As in a binary column, and as Node.js prints a buffer, which it cuts off.
     const bytes = Array.from(Buffer.from(value), (byte) => hex(byte, 2));
-    for (const spelling of [bytes.join(''), bytes.slice(0, maxPrintedBytes).join(' ')])
-      this.#secrets.set(spelling, new Secret(spelling));
+    for (const form of [bytes.join(''), bytes.slice(0, maxPrintedBytes).join(' ')]) this.#addSpelling(form, scope);
   }
 
   /** Also finds the secret inside Base64, whatever was encoded before and after it. */
-  addWithBase64(given: string): void {
-    this.add(given);
+  addWithBase64(given: string, scope: Scope = 'own'): void {
+    this.add(given, scope);
     const bytes = Buffer.from(given.trim());
     if (isTrivial(given.trim())) return;
     for (const encoding of ['base64', 'base64url'] as const)
@@ -188,14 +185,28 @@ export class SecretValues {
         const start = Math.ceil((4 * offset) / 3);
         const end = Math.floor((4 * (offset + bytes.length)) / 3);
         for (const form of [encoded.slice(start), encoded.slice(start, end)])
-          if (form.length >= minEmbeddedLength && !this.#secrets.has(form)) this.#secrets.set(form, new Secret(form));
+          if (form.length >= minEmbeddedLength) this.#addSpelling(form, scope);
       }
   }
 
-  spansIn(text: string): Span[] {
+  addAll(secrets: readonly Secret[]): this {
+    for (const [value, scope] of secrets) this.addWithBase64(value, scope);
+    return this;
+  }
+
+  spansIn(text: string, kind: Scope = 'output'): Span[] {
     if (this.#secrets.size === 0) return [];
-    if (this.#index?.size !== this.#secrets.size) this.#index = new HeadIndex([...this.#secrets.values()]);
-    return this.#index.candidatesIn(text).flatMap((secret) => secret.spansIn(text));
+    if (this.#index === undefined) {
+      const byHead = Map.groupBy(this.#secrets.values(), (secret) => secret.literalHead);
+      this.#index = { byHead, anyHead: new RegExp([...byHead.keys()].filter(Boolean).join('|') || '(?!)', 'g') };
+    }
+    const { byHead, anyHead } = this.#index;
+    const heads = new Set<string>();
+    for (let head = matchAt(anyHead, text, 0); head !== null; head = matchAt(anyHead, text, head.index + 1))
+      heads.add(head[0]);
+    return [undefined, ...heads]
+      .flatMap((head) => byHead.get(head) ?? [])
+      .flatMap((secret) => (scopes.indexOf(secret.scope) <= scopes.indexOf(kind) ? secret.spansIn(text) : []));
   }
 
   /** The number of spellings that it searches for. */
@@ -204,4 +215,10 @@ export class SecretValues {
   }
 
   readonly redact = (text: string): string => masked(text, this.spansIn(text));
+
+  #addSpelling(spelling: string, scope: Scope, isWord = false): void {
+    if (this.#secrets.has(scope + spelling)) return;
+    this.#secrets.set(scope + spelling, new Spelling(spelling, scope, isWord));
+    this.#index = undefined;
+  }
 }

@@ -15,7 +15,7 @@ import type { Compiler, Context } from './compiler.ts';
 import type { RoleLaunch } from './definition.ts';
 import { redactOperations } from './redact-operations.ts';
 import { RoleError } from './roles.ts';
-import { SecretValues } from './secret-values.ts';
+import { minDistinctLength, SecretValues } from './secret-values.ts';
 import type { ValidRole } from './validate-definition.ts';
 
 type Roles = Readonly<Record<string, ValidRole>>;
@@ -107,9 +107,6 @@ export function compileService(
   };
 }
 
-/** A shorter password may be a word such as `postgres`, so it is redacted only within URLs. */
-const minDistinctLength = 12;
-
 /** Extends the redaction of a system's clients to the passwords of its services. */
 export function hidingPasswords<Clients extends Pick<System, 'operations' | 'redact'>>(
   clients: Clients,
@@ -121,6 +118,7 @@ export function hidingPasswords<Clients extends Pick<System, 'operations' | 'red
   const given = [...services.flatMap(({ url }) => url ?? []), ...Object.values(secrets)]
     .flatMap((text) => (URL.canParse(text) ? [new URL(text).password] : []))
     .map((encoded) => querystring.unescape(encoded))
+    // A shorter password may be a word such as `postgres`, so it is redacted only within URLs.
     .filter(({ length }) => length >= minDistinctLength);
   const passwords = new SecretValues(given);
   const hide = (text: string): string => passwords.redact(withoutPasswords(text));

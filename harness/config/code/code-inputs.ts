@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { runSync } from '../../config/compose-command.ts';
-import { isStandardVariable, secretsInEnvironment } from '../../config/inherited-secrets.ts';
+import { standardVariable } from '../../config/known-secrets.ts';
+import { secretsOfDefined } from '../../config/secret-sources.ts';
 import { attempt } from '../../support/paths.ts';
 
 /** Digests by name, such as `variable MODE`. */
@@ -21,12 +22,10 @@ function variablesIn(definitions: readonly string[]): [name: string, value: stri
   const text = definitions.map(textOf).join('\n');
   const declared: readonly string[] = text.match(secretsField)?.join().match(/\w+/g) ?? [];
   const isSecret = (name: string, value: string): boolean =>
-    declared.includes(name) ||
-    /PASS|SECRET|TOKEN|KEY$/.test(name) ||
-    secretsInEnvironment({ [name]: value }).length > 0;
+    declared.includes(name) || /PASS|SECRET|TOKEN|KEY$/.test(name) || secretsOfDefined(name, value).length > 0;
   return [...new Set(text.match(reference))].sort().flatMap((name): [string, string][] => {
     const value = process.env[name];
-    return value === undefined || isStandardVariable(name) || isSecret(name, value) ? [] : [[name, value]];
+    return value === undefined || standardVariable.test(name) || isSecret(name, value) ? [] : [[name, value]];
   });
 }
 

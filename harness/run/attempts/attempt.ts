@@ -3,7 +3,7 @@
 import { readdir } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { configPath } from '../../config/in-use.ts';
-import { markPublic } from '../../config/inherited-secrets.ts';
+import { markPublic } from '../../config/known-secrets.ts';
 import { projectCommit } from '../../config/project-commit.ts';
 import { createEnvironment, environmentNamed } from '../../environments/catalogue.ts';
 import { LogCapture } from '../../environments/cluster/log-capture.ts';

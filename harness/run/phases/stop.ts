@@ -21,10 +21,10 @@ export function reportInfrastructure({ observations, running, options }: RunStat
 export function reportError(state: RunState, error: unknown): void {
   if (!(error instanceof EnvironmentError)) throw error;
   const { redactor, cluster: running } = state;
-  error.message = redactor.text(error.message);
+  error.message = redactor.text(error.message, 'message');
   const cause = running?.infrastructureError();
   if (running !== undefined && cause !== undefined)
-    throw new EnvironmentError(redactor.text(withAdvice(cause, running)), { cause: error });
+    throw new EnvironmentError(redactor.text(withAdvice(cause, running), 'message'), { cause: error });
   if (!state.options.signal.aborted || state.clients !== undefined) throw error;
   state.observations.report('not-ready', state.interrupted);
 }

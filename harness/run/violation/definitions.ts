@@ -10,7 +10,7 @@ export function definitionsOf(system: string, redactor: Redactor): Pick<Violatio
   const path = systemFileOf(system);
   if (path === undefined) return {};
   const text = readTextFile(path, 'system file');
-  const redacted = /\.[cm]?[jt]s$/.test(path) ? redactor.code(text) : redactYaml(text, redactor);
+  const redacted = /\.[cm]?[jt]s$/.test(path) ? redactor.content(text, 'own') : redactYaml(text, redactor);
   return redacted === undefined ? {} : { definitions: { [basename(path)]: redacted } };
 }
 
@@ -36,7 +36,7 @@ export function redactYaml(text: string, redactor: Redactor): string | undefined
       const name = isArgument ? previous : (keys.findLast((key) => key !== 'default' && key !== 'values') ?? '');
       if (keys.at(-2) === 'environment' && !value.includes('{{')) redactor.learnEnvironment({ [name]: value });
       const redacted = keys.some((key) => expressionFields.includes(key))
-        ? redactor.text(value)
+        ? redactor.text(value, 'own')
         : keepingTemplates(value, (literal) => redactor.setting(name, literal));
       if (redacted !== value) Object.assign(node, { value: redacted, type: 'QUOTE_DOUBLE' });
     },

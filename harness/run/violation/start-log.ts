@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { digestOfFile } from '../../config/programs/files.ts';
 import { namedFiles } from '../../config/programs/named-files.ts';
 import type { NodeStart, ViolationRecord } from '../../store/violation-record.ts';
-import { type ObservedCommand, observingCommands } from '../observe/observed-commands.ts';
+import { type ObservedCommand, observingCommands, startOf } from '../observe/observed-commands.ts';
 import type { RunPlan } from '../plan.ts';
 import { Redactor } from '../recording/redactor.ts';
 
@@ -43,12 +43,12 @@ export class StartLog {
     return binaries;
   }
 
-  #add({ command, launch: { id: node, generation }, isUpgraded }: ObservedCommand): void {
-    const occasion = isUpgraded ? 'after its upgrade' : generation > 1 ? 'after it lost its data' : undefined;
+  #add(observed: ObservedCommand): void {
+    const { id: node, generation } = observed.launch;
+    const occasion = observed.isUpgraded ? 'after its upgrade' : generation > 1 ? 'after it lost its data' : undefined;
     const key = `${node} ${occasion}`;
     if (this.#starts.has(key)) return;
-    const { program = 'node', arguments: given, environment = {}, files = {} } = command;
-    const start = { node, ...(occasion && { occasion }), words: [program, ...given], environment, files };
+    const start = { ...startOf(observed), ...(occasion && { occasion }) };
     this.#starts.set(key, start);
     this.redactor.start(start);
   }

@@ -61,7 +61,7 @@ export class ViolationRecorder extends StartLog implements Disposable {
       version: 1,
       platform: `${type()} ${release()} ${arch()}`,
       isBuiltIn: system.simulation !== undefined,
-      versions: npmPackage === undefined ? [] : [`npm package ${secrets.text(npmPackage)}`],
+      versions: npmPackage === undefined ? [] : [`npm package ${secrets.text(npmPackage, 'own')}`],
       binaries: isOnThisMachine ? await this.binaries().catch(() => []) : [],
       ...redacted(),
       startNotes: this.#startNotes(system),
@@ -69,7 +69,7 @@ export class ViolationRecorder extends StartLog implements Disposable {
       ...(discardedUpTo !== undefined && { discardedUpTo }),
       powerLosses: this.powerLosses.map((loss) => ({
         ...loss,
-        ...(loss.discarded && { discarded: loss.discarded.map(secrets.text) }),
+        ...(loss.discarded && { discarded: loss.discarded.map((text) => secrets.text(text, 'message')) }),
       })),
       data: await this.data.keep(directory, [...(diagnosis?.association?.nodes ?? []), ...involved]),
     });

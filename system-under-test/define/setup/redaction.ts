@@ -2,6 +2,7 @@
  * What the history shows of requests, responses and rows. There is one rule: a value that is recognized as a credential
  * in any place is remembered, and hidden in every place.
  */
+import querystring from 'node:querystring';
 import type { Redactor, ShownStatement } from '../../contract/application.ts';
 import type { Json } from '../../contract/json.ts';
 import { isTrivial, masked, minEmbeddedLength, SecretValues } from '../secret-values.ts';
@@ -52,7 +53,9 @@ export class Redaction implements Redactor {
     const hideKnown = (word: string): string => (this.#isKnown(word) && !isCredentialName(word) ? '***' : word);
     return masked(text, [...named, ...this.#hidden.spansIn(text)])
       .replaceAll(longWord, hideKnown)
-      .replaceAll(delimitedValue, (value) => (hideKnown(decoded(value)) === '***' ? '***' : hideKnown(value)));
+      .replaceAll(delimitedValue, (value) =>
+        hideKnown(querystring.unescape(value)) === '***' ? '***' : hideKnown(value),
+      );
   }
 
   /** A long value becomes the beginning of its JSON. */
@@ -183,14 +186,6 @@ export class Redaction implements Redactor {
 
 /** Tests like the password 'password', which would hide the column of that name. */
 const isCredentialName = (word: string): boolean => /^(password|secret|token)$/.test(word);
-
-function decoded(value: string): string {
-  try {
-    return decodeURIComponent(value);
-  } catch {
-    return value;
-  }
-}
 
 /** Avoids a cut inside a word, since half a credential would not be recognized. */
 const beginningOf = (text: string): string =>

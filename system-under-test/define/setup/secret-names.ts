@@ -10,6 +10,9 @@ const secretName = new RegExp(
     'session_?id|(recovery|backup|security)_?code|^x_.*_key$|^refresh$',
   ].join('|'),
 );
+/** A part of every such name, in any case. */
+const secretWord =
+  /pass|pwd|secret|token|auth|credential|signature|cookie|jwt|srf|pin\b|pin_|otp|cv[vc]|refresh|bearer|session[_-]?id|(?:recovery|backup|security)[_-]?code|(?:api|access|master|private|admin|client|app|session|signing|encryption|\bx[_-][\w-]{1,40})[_-]?key/gi;
 /** It describes a credential, as in `token_type` or `password.changedAt`. */
 const attributeName = new RegExp(
   [
@@ -46,6 +49,18 @@ export function isCredential(value: unknown, path: string | undefined): boolean 
   return !isTrivial(String(value)) && !(quantityName.test(path) && /^-?\d{1,9}(\.\d+)?$/.test(String(value)));
 }
 
+/** A fencing token has any number of digits, and a violation may be about it. */
+const isNumberOfLock = (name: string, value: string): boolean => /^\d+$/.test(value) && /tokens?\W*$/i.test(name);
+
+/** Other settings with a secret name turn a feature off, or say where a credential is. */
+export const isSecretSetting = (name: string, value: string): boolean =>
+  isCredential(value, secretPathOf(name)) &&
+  !(
+    /^(?:none|off|disabled)$/i.test(value) ||
+    /(?:file|path|dir|directory)$/i.test(name) ||
+    isNumberOfLock(name, value)
+  );
+
 const nameInText = /(?<![\w%[\]-])[\w%[\]-]+(?=[\\"'`>:=]| =)/g;
 /** What follows a name in a URL or a form, in a multipart form, and in XML. */
 const plainValue = /(?<=(?:^|[?&"'])[\w.%[\]-]+)=(?!\\*["'])([^&\s"]+)|"\r\n\r\n([^\r]+)|>([^<>]+)(?=<\/|…)/dy;
@@ -68,6 +83,32 @@ export function namedCredentialsIn(text: string): Span[] {
     const values = plain ? [plain] : matchAt(separator, text, end) ? literalsAt(text, separator.lastIndex) : [];
     for (const span of values) if (isCredential(text.slice(...span), path)) spans.push(span);
     scanned = values.at(-1)?.[1] ?? end;
+  }
+  return spans;
+}
+
+/** As a log shows a header or a setting. */
+const plainCredential =
+  /(?:\bBearer (?=[\w.~+/=-]{12})|\bauthorization: Basic |(?:password|passwd|secret)=)([^\s"'&,;\\*<{$][^\s"'&,;\\]{2,})/dgi;
+const maxParsedLength = 10_000;
+const maxPrefixLength = 20;
+
+/** The same for a log or an error, where numbers are no credentials. Only the lines with a secret word are parsed. */
+export function credentialsInOutput(text: string): Span[] {
+  const spans: Span[] = [];
+  for (let word = matchAt(secretWord, text, 0); word !== null; ) {
+    const start = text.lastIndexOf('\n', word.index) + 1;
+    const lineEnd = text.indexOf('\n', word.index);
+    // The value of a multipart form or of indented JSON is on later lines.
+    const end = lineEnd < 0 || text.length <= maxParsedLength ? text.length : lineEnd;
+    const part = text.slice(start, end);
+    const inPlainText = Array.from(part.matchAll(plainCredential), (match) => match.indices![1]!);
+    for (const [from, to] of [...namedCredentialsIn(part), ...inPlainText]) {
+      const name = part.slice(Math.max(0, from - maxPrefixLength), from);
+      if (!isNumberOfLock(name, part.slice(from, to)) && !/^\d{1,9}$/.test(part.slice(from, to)))
+        spans.push([start + from, start + to]);
+    }
+    word = matchAt(secretWord, text, end);
   }
   return spans;
 }

@@ -1,13 +1,7 @@
 import { parseEnv } from 'node:util';
+import { envAssignment } from '../../../config/env-files.ts';
 import type { Variable } from './findings.ts';
 import { type Project, placeIn } from './project.ts';
-
-/**
- * Finds the entries, whose quoted values may span lines. `parseEnv` reads only the values, because in a whole file it
- * loses the name after a stray line (Node 20) or after a blank value (Node 24), and that name may be a real database's.
- */
-const assignment =
-  /^[^\S\n]*(?:(?:export|set)[^\S\n]+)?([A-Za-z_][\w.-]*)[^\S\n]*(?:=|: )[^\S\n]*("(?:\\.|[^"\\])*"|'[^']*'|`[^`]*`|.*).*/gm;
 
 export const isExample = (file: string): boolean => /env.*\.(example|sample|template|dist)$|^example\.env$/.test(file);
 
@@ -27,10 +21,10 @@ export function envFileVariables(project: Project): Variable[] {
   return [...files.filter(isExample), ...files.filter((file) => !isExample(file))].flatMap((from) => {
     const { warnings } = project.notes;
     const text = project.attempt(() => project.text(from)) ?? '';
-    const rest = text.replace(assignment, (found) => found.replaceAll(/./g, ''));
+    const rest = text.replace(envAssignment, (found) => found.replaceAll(/./g, ''));
     const stray = from === '.envrc' ? -1 : rest.search(/^[^\S\n]*[^#\s]/m);
     if (stray !== -1) warnings.push(`${placeIn(from, rest, stray)}: expected NAME=VALUE; such lines were ignored`);
-    return Array.from(text.matchAll(assignment), ([, name, value]) =>
+    return Array.from(text.matchAll(envAssignment), ([, name, value]) =>
       variableOf(name!, parseEnv(`V=${value}\n`).V, from),
     );
   });

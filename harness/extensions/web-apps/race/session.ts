@@ -1,4 +1,4 @@
-import { markPublic } from '../../../config/inherited-secrets.ts';
+import { markPublic } from '../../../config/known-secrets.ts';
 import { LogCapture } from '../../../environments/cluster/log-capture.ts';
 import { Redactor } from '../../../run/recording/redactor.ts';
 import type { RaceVerdict } from '../../../store/race-record.ts';
@@ -59,9 +59,9 @@ export class RaceSession {
   /** @throws EnvironmentError if the system does not start */
   async decide(selection: Selection): Promise<RaceVerdict[]> {
     try {
-      return this.#redactor.data(await this.#decide(selection));
+      return this.#redactor.data(await this.#decide(selection), 'message');
     } catch (error) {
-      if (error instanceof Error) error.message = this.#redactor.data(error.message);
+      if (error instanceof Error) error.message = this.#redactor.data({ text: error.message }, 'message').text;
       throw error;
     }
   }
@@ -82,7 +82,7 @@ export class RaceSession {
     const found: RaceVerdict[] = [];
     const summary = await new DerivedRaces(audit, this.#options, (result) => {
       found.push(result);
-      this.#options.onFinding?.(this.#redactor.data(result));
+      this.#options.onFinding?.(this.#redactor.data(result, 'message'));
     }).run(part, progress);
     return [...found, await this.#scope.addTo(summary, audit.client.redactor)];
   }
@@ -90,7 +90,7 @@ export class RaceSession {
   /** Resolves to the environment's notes. */
   async stop(): Promise<readonly string[]> {
     using _ = this.#logs;
-    return (await this.#options.testbed.stop()).map(this.#redactor.text);
+    return (await this.#options.testbed.stop()).map((note) => this.#redactor.text(note, 'message'));
   }
 
   async #start(): Promise<void> {

@@ -1,5 +1,19 @@
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
+import { indicatesEmptyQueue } from '../../../../checkers/properties/queues/queue-operations.ts';
+import { isTimeout } from '../../../../harness/client/request-timeout.ts';
+import { severityOf } from '../../../../harness/environments/cluster/log-lines.ts';
+import { hasCrashReport } from '../../../../harness/environments/cluster/node-log.ts';
 import { Redactor } from '../../../../harness/run/recording/redactor.ts';
+import { diskFailure, noSpace } from '../../../../harness/support/disk-errors.ts';
+import { abortedOnPurpose } from '../../../../harness/workloads/aborts.ts';
+import { isNotSent } from '../../../../system-under-test/contract/client-errors.ts';
+
+afterEach(() => vi.unstubAllEnvs());
+
+function redactorWith(environment: Readonly<Record<string, string>>): Redactor {
+  for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
+  return new Redactor({});
+}
 
 test.each([
   ['--requirepass', 'abc123', '***'],
@@ -33,11 +47,56 @@ test('a result loses a secret of the environment, unless the workload has writte
   const event = { index: 0, time: 0, process: 0, f: 'add' };
   redactor.event({ ...event, type: 'invoke', value: 'invented-1' });
   const read = redactor.event({ ...event, type: 'ok', value: ['invented-1', 'invented-2'] });
-  expect(read.value).toEqual(['invented-1', '***']);
+  expect(read.value).toEqual(['invented-1', '***(2)']);
 });
 
 test('a variable that repeats a name of the run is no secret', () => {
   const redactor = new Redactor({ name: 'shop-db-v2' }, { mode: 'sync-every-2nd' }, ['database1']);
   redactor.learnEnvironment({ A: 'shop-db-v2', B: 'sync-every-2nd', C: 'database1' });
   expect(redactor.text('shop-db-v2 sync-every-2nd database1')).toBe('shop-db-v2 sync-every-2nd database1');
+});
+
+test('values with secrets stay equal, or different, in the history', () => {
+  const redactor = redactorWith({ FIRST: 'worker-01', SECOND: 'worker-02' });
+  const shown = (type: 'invoke' | 'ok', value: string) =>
+    redactor.event({ index: 0, time: 0, process: 0, type, f: 'generate', value }).value;
+  const ids = ['worker-01/7', 'worker-02/7', 'worker-01/7'].map((id) => shown('ok', id));
+  expect(ids).toEqual(['***(1)/7', '***(2)/7', '***(1)/7']);
+  expect(shown('invoke', 'worker-02/7')).toBe('***(2)/7');
+});
+
+test('a word or a number of the environment is hidden in output, but not in a story or a value', () => {
+  const redactor = redactorWith({ DB_PASSWORD: 'leader', ROLE: 'follower', FIRST_TOKEN_AT: '1799400' });
+  const text = 'leader follower 1799400 leaders 17994001';
+  expect(redactor.record({ logTail: text, what: text })).toEqual({
+    logTail: '*** *** *** leaders 17994001',
+    what: '*** follower 1799400 leaders 17994001',
+  });
+  expect(redactor.record({ sentence: text }, 'own').sentence).toBe(text);
+  expect(redactor.setting('command', text)).toBe(text);
+  expect(redactor.event({ index: 0, time: 0, process: 0, type: 'ok', f: 'read', value: text }).value).toBe(text);
+});
+
+test('a credential is found by a name that is itself the value of a variable', () => {
+  expect(redactorWith({ SCHEME: 'Bearer' }).text('sent Bearer inventedinlog')).toBe('sent *** ***');
+});
+
+test.each<[string, (text: string) => boolean]>([
+  ['no session: timeout: no reply within 5 ms, after a redirect from n1', isTimeout],
+  ['no-address', isNotSent],
+  ['refused: n1', isNotSent],
+  [abortedOnPurpose, (text) => text === abortedOnPurpose],
+  ['exhausted', indicatesEmptyQueue],
+  ['no more messages', indicatesEmptyQueue],
+  ['no space left on device', (text) => noSpace.test(text)],
+  ['input/output error', (text) => diskFailure.test(text)],
+  ['level=warning error', (text) => severityOf(text) === 'other'],
+  ["thread 'main' panicked at 'x'", hasCrashReport],
+  ['Exception in thread "main"', hasCrashReport],
+  ['Node.js v24.11.0', hasCrashReport],
+])('a verdict still understands "%s" if its words are passwords', (text, isUnderstood) => {
+  const redactor = redactorWith(
+    Object.fromEntries(text.split(/[^\w.-]+/).map((word, at) => [`W${at}_PASSWORD`, word])),
+  );
+  expect(isUnderstood(redactor.text(text))).toBe(true);
 });

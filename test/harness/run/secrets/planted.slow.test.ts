@@ -8,7 +8,8 @@ import { stringify } from 'yaml';
 import { start, temporaryStore } from '../../../support/command-line.ts';
 import { checkpointed, QueueServer, serverProgram, until } from '../../../support/queue-server.ts';
 
-const places = [
+const tokenPlaces = [
+  'file',
   'inherited',
   'declared',
   'variable',
@@ -20,14 +21,20 @@ const places = [
   'query',
   'response',
 ] as const;
+/** These secrets are words in lower case. */
+const wordPlaces = ['fileWord', 'localWord', 'fileUrl', 'inheritedWord', 'inheritedUrl', 'password'] as const;
+const places = [...tokenPlaces, ...wordPlaces];
 type Secrets = Record<(typeof places)[number], string>;
 
 const secret = fc
   .tuple(fc.constantFrom('', 'sk_test_', 'Zq-'), fc.stringMatching(/^[A-Z]\d[a-zA-Z\d]{14,30}$/, { size: 'medium' }))
   .map((parts) => parts.join(''));
+const word = fc.stringMatching(/^[a-z]{8,14}$/);
+const oneEach = (value: fc.Arbitrary<string>, { length }: readonly string[]) =>
+  fc.uniqueArray(fc.noBias(value), { minLength: length, maxLength: length });
 const secrets = fc
-  .uniqueArray(fc.noBias(secret), { minLength: places.length, maxLength: places.length })
-  .map((values) => Object.fromEntries(places.map((place, at) => [place, values[at]])) as Secrets);
+  .tuple(oneEach(secret, tokenPlaces), oneEach(word, wordPlaces))
+  .map((values) => Object.fromEntries(values.flat().map((value, at) => [places[at], value])) as Secrets);
 
 function systemWith({ variable, url, argument, option, unused, header, query, response }: Secrets): object {
   const path = `/{{key}}?api_key=${query}`;
@@ -72,6 +79,17 @@ class Project {
     this.#secrets = planted;
     this.options = ['--option', `password=${planted.option}`];
     writeFileSync(this.path('talkative.yaml'), stringify(systemWith(planted)));
+    const hook = `https://hooks.invalid/${planted.fileUrl}`;
+    // The last values are words of faultline's own output.
+    const lines = [
+      `export TALK_E="${planted.file}"`,
+      `TALK_F=${planted.fileWord}`,
+      `TALK_G=${hook}`,
+      'A=violation',
+      'B_PASSWORD=crashed',
+    ];
+    writeFileSync(this.path('.env'), lines.join('\r\n'));
+    writeFileSync(this.path('.env.local'), `TALK_H='${planted.localWord}' # of this machine\n`);
     copyFileSync(join(import.meta.dirname, 'talkative.mjs'), this.path('talkative.mjs'));
   }
 
@@ -80,7 +98,14 @@ class Project {
   }
 
   start(line: string, ...args: string[]) {
-    const env = { TALK_INHERITED: this.#secrets.inherited, TALK_DECLARED: this.#secrets.declared };
+    const { inherited, declared, inheritedWord, inheritedUrl, password } = this.#secrets;
+    const env = {
+      TALK_INHERITED: inherited,
+      TALK_DECLARED: declared,
+      TALK_I: inheritedWord,
+      TALK_J: `https://hooks.invalid/?id=${inheritedUrl}`,
+      TALK_PASSWORD: password,
+    };
     const command = start([...line.split(' '), ...args], { cwd: this.#folder.path, env });
     const ended = command.ended.then((result) => {
       this.#outputs.push(result.stdout, result.stderr);
@@ -95,10 +120,10 @@ class Project {
       .join('');
   }
 
-  /** The places whose secrets appear in an output, in a file other than the system file, or in `more`. */
+  /** The places whose secrets appear in an output, in a file other than the system file and its `.env` files, or in `more`. */
   leaks(...more: string[]): string[] {
     const files = readdirSync(this.#folder.path, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile() && entry.name !== 'talkative.yaml')
+      .filter((entry) => entry.isFile() && !['talkative.yaml', '.env', '.env.local'].includes(entry.name))
       .map((entry) => [entry.name, unpacked(readFileSync(join(entry.parentPath, entry.name), 'latin1'))] as const);
     const texts = [...files, ...[...this.#outputs, ...more].map((text) => ['output', text] as const)];
     return places.flatMap((place) =>
@@ -126,6 +151,7 @@ test('a crash, its JUnit file, its export and its kept test have no secret', { t
     const crash = `run ${load} --seed 1 --time-limit 1s --option behavior=crashes --junit junit.xml`;
     const { stdout } = await project.start(crash, ...project.options).ended;
     expect(stdout).toContain('cannot use');
+    expect(stdout).toContain('violation: n1 crashed');
     expect(project.read('junit.xml')).toContain('***');
     expect((await project.start('export latest --format issue').ended).stdout).toContain('TALK_A=***');
     const kept = await project.start('keep latest', ...project.options).ended;
@@ -141,7 +167,7 @@ test('a killed run has its log and its history, without secrets', { timeout }, (
     await until(() => project.read('store/*/*/n1.log').includes('refused') || child.exitCode !== null);
     child.kill('SIGKILL');
     await ended;
-    expect(project.read('store/*/*/n1.log')).toContain('*** 1\nprinted slowly\n');
+    expect(project.read('store/*/*/n1.log')).toMatch(/\*{3}( 1)?\nprinted slowly\n/);
     expect(project.read('store/*/*/history.jsonl')).toContain(String.raw`\"password\":\"***\"`);
     expect(project.leaks()).toEqual([]);
   }),

@@ -3,6 +3,7 @@ import { writeSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+for (const file of ['.env', '.env.local']) process.loadEnvFile(file);
 const [port, behavior] = process.argv.slice(2);
 const variables = Object.entries(process.env).filter(([name]) => name.startsWith('TALK_'));
 const everything = [...process.argv.slice(2), ...variables.map(([, value]) => value)].join(' ');
