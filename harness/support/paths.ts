@@ -20,4 +20,8 @@ export const isWithin = (path: string, directory: string): boolean =>
   path.startsWith(directory) &&
   (path === directory || isSeparator(path[directory.length]) || isSeparator(directory.at(-1)));
 
+/** Without the paths that repeat another, or lie below one. */
+export const outermost = (paths: readonly string[]): string[] =>
+  [...new Set(paths)].filter((path) => !paths.some((other) => other !== path && isWithin(path, other)));
+
 const isSeparator = (character: string | undefined): boolean => character === '/' || character === sep;

@@ -37,6 +37,7 @@ test("the README's simulation finds and shrinks the crash with the code for macO
 });
 
 test('on processes, a pause is injected with the code for macOS', nightly, async () => {
+  vi.stubEnv('FAULTLINE_ALLOW_OUTSIDE', 'all');
   const { stdout, stderr } = await faultline(
     ...onProcesses,
     '--nemesis',

@@ -10,7 +10,7 @@ import type { UsedNetwork } from '../cluster/network-choice.ts';
 import { maxHosts } from '../network/hosts/layout.ts';
 import { findNamespaceTools, NamespaceTools } from '../processes/namespace-tools.ts';
 import type { OperatedPlan } from './disk-operator.ts';
-import { guardObstacle } from './guard/node-guard.ts';
+import { guardObstacle } from './guard/guard-obstacle.ts';
 
 export interface LocalNetwork extends UsedNetwork {
   /** Present for namespaces. */

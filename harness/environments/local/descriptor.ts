@@ -11,6 +11,7 @@ export const local: EnvironmentDescriptor = {
   checkTools: async () => [
     await (await import('./tracer-choice.ts')).checkTracer(),
     await (await import('./choose-network.ts')).checkNamespaces(),
+    await (await import('./view/check-view.ts')).checkView(),
   ],
   async expectedNetwork({ system, nodes, request }) {
     if (system.stdio !== undefined || nodes.length < 2) return undefined;

@@ -6,6 +6,7 @@
  * stop.
  */
 
+import { join } from 'node:path';
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { mockRoles } from '../../../system-under-test/contract/topology.ts';
@@ -16,6 +17,7 @@ import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import { stdioSystemsOf } from '../../config/stdio-systems.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
+import { files } from '../../store/names.ts';
 import type { ExitUnderFault } from '../../store/observations.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
@@ -35,7 +37,7 @@ import type {
   Traffic,
 } from '../cluster/environment.ts';
 import type { UsedNetwork } from '../cluster/network-choice.ts';
-import type { NodeLog } from '../cluster/node-log.ts';
+import { type NodeLog, readLog } from '../cluster/node-log.ts';
 import { startOrStop } from '../cluster/start-or-stop.ts';
 import type { SkipReason, TracerSuspicion } from '../cluster/tracing.ts';
 import { withCertificates } from '../cluster/with-certificates.ts';
@@ -133,7 +135,7 @@ export class LocalCluster implements RunningCluster {
     this.#starting ??= this.#startParts()
       .catch((error: Error) => {
         const { view, launchers } = this.#parts;
-        const causes = [launchers.failure, view.limitIn(error.message), ...this.#refusals];
+        const causes = [launchers.failure, view.limitMetIn([error.message]), ...this.#refusals];
         for (const cause of causes) if (cause !== undefined) error.message += `\n${cause}`;
         throw error;
       })
@@ -241,8 +243,11 @@ export class LocalCluster implements RunningCluster {
   }
 
   beginLoad(signal?: AbortSignal): Promise<void> {
-    this.#parts.guard.beginLoad();
-    return this.#parts.disks.beginLoad(signal);
+    const { guard, view, trees, disks } = this.#parts;
+    guard.beginLoad();
+    // A node may crash later, and its mappings end with it.
+    view.limits?.recordMappings(this.#plan.nodes.flatMap((node) => trees.pidsOf(node)));
+    return disks.beginLoad(signal);
   }
 
   client(worker: number): Performer {
@@ -310,12 +315,12 @@ export class LocalCluster implements RunningCluster {
 
   incidents(): ClusterIncidents {
     const { hosts, outside, guard, view, exits, traced, links, hits } = this.#parts;
-    const [beforeCrash] = exits.crashes.flatMap(
-      ({ node, logTail }) => outside.refusalOf(node) ?? guard.refusalOf(node) ?? view.limitIn(logTail) ?? [],
-    );
+    const [beforeCrash] = exits.crashes.flatMap(({ node }) => outside.refusalOf(node) ?? guard.refusalOf(node) ?? []);
+    const logOf = (node: NodeName): string => readLog(join(this.#plan.runDirectory, files.nodeLog(node))).text;
+    const ofView = view.limits && view.limitMetIn(this.#plan.nodes.map(logOf));
     return {
       inaccuracy: traced?.inaccuracy,
-      obstruction: hosts?.sighting('unpublished') ?? guard.obstruction ?? beforeCrash,
+      obstruction: hosts?.sighting('unpublished') ?? guard.obstruction ?? beforeCrash ?? ofView,
       'hidden-timeouts': links.hiddenTimeouts,
       'outside-server': hits.unreachedServer,
       'unrecorded-call': this.#journals.map((journal) => unrecordedCall(...journal)).find(Boolean),

@@ -42,6 +42,8 @@ export interface NodeProcessOptions {
   spawn(command: Command, logPath: string): ChildProcess;
   /** For nodes that may fork: the live processes in the process tree of `pid`. */
   descendants?(pid: number): readonly OwnedProcess[];
+  /** Called with the live processes before they are killed or stopped. */
+  beforeEnd?(pids: readonly number[]): void;
   /** Called after SIGKILL was sent, to end a tracer that would keep the process from exiting. */
   afterKill?(): Promise<void> | undefined;
   /** Called once the process tree is dead. Kills and starts wait for it. */
@@ -211,6 +213,7 @@ export class NodeProcess {
     if (child?.pid === undefined || this.state === 'gone') return true;
     this.#expectedToExit = child;
     const pids = this.#options.descendants?.(child.pid).map(({ pid }) => pid) ?? [];
+    this.#options.beforeEnd?.(pids);
     const killed = new AbortController();
     const over = terminateTree(child.pid, pids, graceMs, killed.signal);
     this.#gracePeriod = { child, over, killed };
@@ -325,7 +328,8 @@ export class NodeProcess {
     if (child.pid !== undefined && processState(child.pid) !== 'gone') {
       this.#expectedToExit = child;
       signal(child.pid, 'SIGSTOP'); // the scan takes time, in which the node would pass the step that a trigger aims at
-      this.#options.descendants?.(child.pid); // record the children now, before they are orphaned
+      const processes = this.#options.descendants?.(child.pid) ?? []; // record the children now, before they are orphaned
+      this.#options.beforeEnd?.(processes.map(({ pid }) => pid));
       signal(child.pid, 'SIGKILL');
     }
     await this.#options.afterKill?.();

@@ -6,7 +6,7 @@ import type { Network } from '../../config/request.ts';
 import type { TracedCalls } from '../../config/traced-calls.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import type { UsedNetwork } from '../../environments/cluster/network-choice.ts';
-import { guardObstacle } from '../../environments/local/guard/node-guard.ts';
+import { guardObstacle } from '../../environments/local/guard/guard-obstacle.ts';
 import { type Diagnosis, failuresIn } from '../../store/diagnosis.ts';
 import { incidentIn, type Observations } from '../../store/observations.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';

@@ -15,7 +15,7 @@ import { realPathOf, socketNameOf } from './run-sockets.ts';
 
 const writes = flags.O_WRONLY | flags.O_RDWR | flags.O_CREAT | flags.O_TRUNC;
 /** A file could be changed through its new name. */
-const linkedFile: Readonly<Record<string, PathArgument>> = { link: [0], linkat: [1, 0] };
+export const linkedFile: Readonly<Record<string, PathArgument>> = { link: [0], linkat: [1, 0] };
 const maxLinks = 40;
 
 const fileRules: readonly StorageRule[] = [

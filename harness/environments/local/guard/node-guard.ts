@@ -7,21 +7,15 @@ import { defined } from '../../../support/defined.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { isWithin } from '../../../support/paths.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { buildTracer } from '../../tracer/build.ts';
 import type { Screen } from '../../tracer/tracer.ts';
 import type { RunFiles } from '../view/run-files.ts';
-import { consent, isOutsideAllowed } from './consent.ts';
+import { consent, isOutsideAllowed, unguardedFiles } from './consent.ts';
 import { FileScreen } from './file-screen.ts';
+import { guardObstacle } from './guard-obstacle.ts';
+import { namingScreen } from './naming-screen.ts';
 import type { OutsideServers } from './outside-servers.ts';
 import { type RunSockets, realPathOf } from './run-sockets.ts';
 import { ServerScreen } from './server-screen.ts';
-
-/** Resolves to the reason that this machine cannot guard a process, if any. */
-export const guardObstacle = (): Promise<string | undefined> =>
-  buildTracer().then(
-    () => undefined,
-    ({ message }: Error) => message,
-  );
 
 export interface NodeGuardOptions {
   readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory' | 'outside'>;
@@ -49,20 +43,21 @@ export class NodeGuard {
     this.#options = options;
   }
 
-  /** After the view is open, and before any node starts. @throws EnvironmentError if a database would be at risk */
+  /** After the view is open, and before any node starts. @throws EnvironmentError if files or a database would be at risk */
   async prepare(): Promise<void> {
     const { plan, isOnMachineNetwork, view } = this.#options;
     const { system } = plan;
     if (!needsGuard(system)) return;
     const obstacle = await guardObstacle();
     this.mayTrace = obstacle === undefined;
-    if (!isOnMachineNetwork && view.copy === undefined) return;
-    this.#obstacle = obstacle;
+    if (obstacle === undefined || (!isOnMachineNetwork && view.copy === undefined)) return;
     const hasDatabase = serviceRoles(system.topology).length > 0;
-    if (this.#obstacle === undefined || !hasDatabase || isOutsideAllowed()) return;
-    throw new EnvironmentError(
-      `keeping the roles from your own databases needs the tracer, but ${this.#obstacle}; make sure that the application uses only the run's databases, and set ${consent}`,
-    );
+    if (view.whyNoOverlay !== undefined && !isOutsideAllowed()) throw unguardedFiles(view.whyNoOverlay, obstacle);
+    if (hasDatabase && !isOutsideAllowed())
+      throw new EnvironmentError(
+        `keeping the roles from your own databases needs the tracer, but ${obstacle}; make sure that the application uses only the run's databases, and set ${consent}`,
+      );
+    this.#obstacle = obstacle;
   }
 
   beginLoad(): void {
@@ -78,17 +73,22 @@ export class NodeGuard {
     if (!isGuarded || (this.#obstacle ?? service ?? recordedCalls) !== undefined) return undefined;
     const ofServers = isOnMachineNetwork ? [new ServerScreen({ node, outside, sockets, view })] : [];
     const ofFiles = view.copy === undefined ? [] : [this.#fileScreen(node)];
-    return combined([...ofServers, ...ofFiles]);
+    const ofNames = view.limits && this.mayTrace && node !== undefined ? [namingScreen(view, () => this.#hasLoad)] : [];
+    return combined([...ofServers, ...ofFiles, ...ofNames]);
   }
 
   get notes(): string[] {
     const { isOnMachineNetwork, view } = this.#options;
-    if (this.#obstacle === undefined) return Array.from(this.#refused.values(), ({ what }) => what).slice(0, maxNotes);
+    const ofCopy = view.copy
+      ? [`the run had a copy of the project, and no private view, because ${view.whyNoOverlay}`]
+      : [];
+    const refused = Array.from(this.#refused.values(), ({ what }) => what).slice(0, maxNotes);
+    if (this.#obstacle === undefined) return [...refused, ...(this.mayTrace ? ofCopy : [])];
     const open = [
       ...(isOnMachineNetwork ? ['other servers'] : []),
       ...(view.copy ? ['files outside the project'] : []),
     ];
-    return [`the nodes were not kept from ${open.join(' or ')}, because ${this.#obstacle}`];
+    return [`the nodes were not kept from ${open.join(' or ')}, because ${this.#obstacle}`, ...ofCopy];
   }
 
   /** Describes a refusal that may have made this node fail. */
@@ -105,7 +105,7 @@ export class NodeGuard {
       onRefused: (path, remedy) => {
         const directory = dirname(path);
         if (this.#refused.has(directory)) return;
-        const what = `${node ?? 'a command'} was kept from changing ${path}, of which a run without namespaces has no copy; if the run may change it, add allowWrites: ['${remedy}'] to the system`;
+        const what = `${node ?? 'a command'} was kept from changing ${path}, which is outside the copy of the project; if the run may change it, add allowWrites: ['${remedy}'] to the system`;
         this.#refused.set(directory, { node, what });
         if (this.#hasLoad) this.obstruction ??= what;
       },

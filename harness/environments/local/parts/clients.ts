@@ -9,7 +9,7 @@ import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { ClientProxies } from '../../network/client-proxies.ts';
 import { LocalClients } from '../../processes/clients.ts';
 import type { LocalAddresses } from '../local-addresses.ts';
-import type { FileView } from '../view/file-view.ts';
+import type { RunFiles } from '../view/run-files.ts';
 import type { LocalNodes } from './nodes.ts';
 import type { RunSupervisor } from './supervisor.ts';
 
@@ -20,7 +20,7 @@ export interface ClusterClientsOptions {
   readonly nodes: Pick<LocalNodes, 'address'>;
   readonly addresses: Pick<LocalAddresses, 'allOf'>;
   readonly supervisor: Pick<RunSupervisor, 'handle'>;
-  readonly view: Pick<FileView, 'entry'>;
+  readonly view: Pick<RunFiles, 'clientEntry'>;
   /** Clients must not reach such a node, but the harness's own requests do. */
   isQuarantined(node: NodeName): boolean;
 }
@@ -82,7 +82,7 @@ export class ClusterClients {
   #addressOf(node: NodeName): Address | undefined {
     const { plan, nodes, view } = this.#options;
     const address = nodes.address(node);
-    return address && plan.system.connections?.command ? { ...address, view: view.entry } : address;
+    return address && plan.system.connections?.command ? { ...address, view: view.clientEntry } : address;
   }
 
   get #started(): LocalClients {

@@ -14,7 +14,7 @@ import { type LocalNode, NodeProcess, type NodeProcessOptions } from '../../proc
 import { startNode } from '../../processes/start-child.ts';
 import { imageOf } from '../../services/server-command.ts';
 import { host, type LocalAddresses } from '../local-addresses.ts';
-import type { FileView } from '../view/file-view.ts';
+import type { RunFiles } from '../view/run-files.ts';
 import type { NodeCommands } from './commands.ts';
 import type { DataDirectories } from './data-directories.ts';
 import type { NodeExits } from './exits.ts';
@@ -27,7 +27,7 @@ export interface CreateNodeOptions {
   readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory' | 'onProcess'>;
   readonly commands: Pick<NodeCommands, 'of'>;
   readonly launchers: Omit<Launchers, 'close'>;
-  readonly view: Pick<FileView, 'entry'>;
+  readonly view: Pick<RunFiles, 'entry' | 'limits'>;
   readonly data: Pick<DataDirectories, 'of' | 'create' | 'wipe'>;
   readonly addresses: Pick<LocalAddresses, 'ports' | 'portsOf' | 'hostOf'>;
   /** Present in namespaces. */
@@ -101,6 +101,7 @@ function processOptionsOf(name: NodeName, index: number, options: CreateNodeOpti
       plan.onProcess?.(name, 'exit', how);
       if (!isExpected) exits.onUnexpectedExit(name, how, diskFaults);
     },
+    beforeEnd: (pids) => view.limits?.recordMappings(pids),
     onZombies: () => exits.onZombies(),
     afterExit: () => launchers.afterExit(name),
     wipe: () => {

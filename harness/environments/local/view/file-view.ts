@@ -18,6 +18,8 @@ export interface ViewOptions {
   readonly dataRoot: string;
   /** The working directory of the commands. */
   readonly folder: string;
+  /** Where runs are stored. It is no part of the project. */
+  readonly store: string;
   /** What the system file allows the run to change, and the Unix sockets that it may use. */
   readonly shared: readonly string[];
 }

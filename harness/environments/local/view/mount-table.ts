@@ -1,9 +1,13 @@
 /** The formats of /proc/PID/mountinfo and of fstab. See proc_pid_mountinfo(5) and fstab(5). */
 import { readFileSync } from 'node:fs';
+import { isWithin } from '../../../support/paths.ts';
 
 export interface Mount {
+  readonly id: string;
+  readonly parentId: string;
   readonly path: string;
-  readonly isReadOnly: boolean;
+  /** Such as `ro` and `nosuid`. */
+  readonly flags: readonly string[];
 }
 
 /** One line of an fstab. */
@@ -17,9 +21,17 @@ export interface MountRequest {
 export function readMounts(pid: number | 'self'): Mount[] {
   const lines = readFileSync(`/proc/${pid}/mountinfo`, 'utf8').trimEnd().split('\n');
   return lines.map((line) => {
-    const { 4: path = '', 5: options = '' } = line.split(' ');
-    return { path: unescaped(path), isReadOnly: options.startsWith('ro') };
+    const { 0: id = '', 1: parentId = '', 4: path = '', 5: flags = '' } = line.split(' ');
+    return { id, parentId, path: unescaped(path), flags: flags.split(',') };
   });
+}
+
+/** The mount that holds a real path. The table also has hidden mounts, and a child may come before its parent. */
+export function mountOf(mounts: readonly Mount[], path: string): Mount | undefined {
+  const above = mounts.filter((mount) => isWithin(path, mount.path)).sort((a, b) => a.path.length - b.path.length);
+  let holder = above[0];
+  for (const mount of above) if (mount.parentId === holder?.id) holder = mount;
+  return holder;
 }
 
 export const formatFstab = (requests: readonly MountRequest[]): string =>

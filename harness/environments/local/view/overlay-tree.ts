@@ -2,7 +2,8 @@
  * Prepares a second root directory, in which overlays cover the machine's files.
  *
  * An ordinary user cannot put an overlay on a directory that has mounts below it, since that would uncover what they
- * hide. Such a directory is rebuilt from its entries, and each of its subdirectories is covered by itself.
+ * hide. Such a directory is rebuilt from its entries, and each of its subdirectories is covered by itself. In a small
+ * project, the subdirectories are rebuilt too, so that a program can remove them and rename files between them.
  */
 import {
   accessSync,
@@ -15,20 +16,23 @@ import {
   readlinkSync,
   type Stats,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { isWithin } from '../../../support/paths.ts';
 import { namesIn } from '../../../support/process-scan.ts';
 import { statsOf } from './changed-files.ts';
-import type { Mount, MountRequest } from './mount-table.ts';
+import { maxEarlyBytes } from './early-copies.ts';
+import { type Mount, type MountRequest, mountOf } from './mount-table.ts';
+import type { ProjectListing } from './project.ts';
 
 /** These hold no files of the user. */
 const kernelDirectories = ['/proc', '/sys', '/dev'];
-/** A larger file of a rebuilt directory is read-only. */
+/** A larger file of a rebuilt directory is read-only, unless it is the project's. */
 const maxCopiedBytes = 16 * 2 ** 20;
-/** `volatile` omits syncs. Without it, unmounting would sync the machine's whole disk. */
-const overlayOptions = 'userxattr,volatile';
+/** A user namespace cannot clear these, and before version 2.39, `mount` tries to when it makes a bind read-only. */
+const lockedFlags = ['nosuid', 'nodev', 'noexec'];
 
 export interface Layer {
   /** The directory of the machine that it covers. */
@@ -45,6 +49,9 @@ export interface OverlayTreeOptions {
   readonly mounts: readonly Mount[];
   /** Directories that must take new files, although one of their parents may belong to another user. */
   readonly writable: readonly string[];
+  readonly project: ProjectListing;
+  /** Whether the overlays keep their metadata in user attributes. Only the machine's root can use the trusted ones. */
+  readonly hasUserAttributes: boolean;
 }
 
 export class OverlayTree {
@@ -52,10 +59,15 @@ export class OverlayTree {
   readonly root: string;
   readonly requests: MountRequest[] = [];
   readonly layers: Layer[] = [];
+  /** What the user may change on the machine, but not in this tree. */
+  readonly readOnlyPaths: string[] = [];
   readonly #options: OverlayTreeOptions;
+  readonly #isProjectSmall: boolean;
 
   constructor(options: OverlayTreeOptions) {
     this.#options = options;
+    this.#isProjectSmall =
+      [...options.project.files.values()].reduce((sum, { size }) => sum + size, 0) <= maxEarlyBytes;
     this.root = join(options.base, 'root');
     // The new root must be a mount point.
     this.requests.push({ ...this.bind('/', 'bind'), source: this.root });
@@ -69,8 +81,14 @@ export class OverlayTree {
     return { source: path, target: join(this.root, path), type: 'none', options };
   }
 
+  bindReadOnly(path: string): MountRequest {
+    const { flags = [] } = mountOf(this.#options.mounts, path) ?? {};
+    if (mayAccess(path, constants.W_OK)) this.readOnlyPaths.push(path);
+    return this.bind(path, ['bind', 'ro', ...flags.filter((flag) => lockedFlags.includes(flag))].join());
+  }
+
   #cover(path: string): void {
-    const { mounts, prefix } = this.#options;
+    const { prefix } = this.#options;
     const stats = statsOf(path);
     if (stats === undefined) return;
     const target = join(prefix, this.root, path);
@@ -81,12 +99,17 @@ export class OverlayTree {
     mkdirSync(target);
     if (kernelDirectories.includes(path)) this.requests.push(this.bind(path, 'rbind'));
     else if (!mayAccess(path, constants.X_OK)) chmodSync(target, 0);
-    else if (mounts.some((mount) => mount.path !== path && isWithin(mount.path, path))) {
+    else if (this.#isRebuilt(path)) {
       for (const name of this.#entriesOf(path)) this.#cover(join(path, name));
       imitate(path, stats, target);
-    } else if (mounts.findLast((mount) => isWithin(path, mount.path))?.isReadOnly)
-      this.requests.push(this.bind(path, 'bind'));
-    else this.#overlay(path, stats);
+    } else this.#overlay(path, stats);
+  }
+
+  /** For a directory whose parent is rebuilt. */
+  #isRebuilt(directory: string): boolean {
+    const { mounts, project } = this.#options;
+    if (mounts.some(({ path }) => path !== directory && isWithin(path, directory))) return true;
+    return this.#isProjectSmall && project.directories.has(directory) && project.directories.has(dirname(directory));
   }
 
   /** A directory that cannot be listed still has the entries that lead to the run's own. */
@@ -97,18 +120,21 @@ export class OverlayTree {
   }
 
   #copy(path: string, stats: Stats, target: string): void {
-    if (stats.size <= maxCopiedBytes && mayAccess(path, constants.R_OK)) {
-      copyFileSync(path, target);
+    const maxBytes = this.#options.project.files.has(path) ? maxEarlyBytes : maxCopiedBytes;
+    if (stats.size <= maxBytes && mayAccess(path, constants.R_OK)) {
+      copyFileSync(path, target, constants.COPYFILE_FICLONE);
+      // Build tools compare these.
+      utimesSync(target, stats.atime, stats.mtime);
       imitate(path, stats, target);
     } else {
       writeFileSync(target, '');
-      this.requests.push(this.bind(path, 'bind,ro'));
+      this.requests.push(this.bindReadOnly(path));
     }
   }
 
   /** The options name only relative paths that are chosen here, so no character needs an escape. */
   #overlay(path: string, stats: Stats): void {
-    const { base, prefix, writable } = this.#options;
+    const { base, prefix, mounts, writable, hasUserAttributes } = this.#options;
     const name = String(this.layers.length);
     const layer = join(prefix, base, name);
     const upper = join(layer, 'upper');
@@ -121,11 +147,19 @@ export class OverlayTree {
     for (const parent of parents) imitate(parent, lstatSync(parent), join(upper, relative(path, parent)));
     imitate(path, stats, upper);
     this.layers.push({ path, upper });
+    const options = [
+      // A read-only mount needs an overlay too, since it does not prevent a connection to a socket.
+      mountOf(mounts, path)?.flags.includes('ro') ? 'ro' : 'rw',
+      ...(hasUserAttributes ? ['userxattr'] : []),
+      // It omits syncs. Without it, unmounting would sync the machine's whole disk.
+      'volatile',
+      `lowerdir=${name}/lower,upperdir=${name}/upper,workdir=${name}/work`,
+    ];
     this.requests.push({
       source: 'overlay',
       target: join(this.root, path),
       type: 'overlay',
-      options: `${overlayOptions},lowerdir=${name}/lower,upperdir=${name}/upper,workdir=${name}/work`,
+      options: options.join(),
     });
   }
 }

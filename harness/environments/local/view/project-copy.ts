@@ -1,6 +1,6 @@
 /**
- * The view for a machine without namespaces: the commands run in a copy of the project. Around it, and as the home, they
- * find directories of links, so that relative paths lead where they did and new files stay in the run.
+ * The view for a machine without namespaces: the commands run in a copy of the project. Around it, they find directories
+ * of links, so that relative paths lead where they did and new files stay in the run.
  */
 import {
   chmodSync,
@@ -16,7 +16,7 @@ import {
   symlinkSync,
   utimesSync,
 } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { removeTree } from '../../../support/locked-files.ts';
@@ -26,21 +26,22 @@ import { relocate, type ViewEntry } from '../../../support/view-entry.ts';
 import type { ChangedFile } from '../../cluster/environment.ts';
 import { listFiles, statsOf } from './changed-files.ts';
 import type { FileView, ViewOptions } from './file-view.ts';
+import { createInPlaceOf } from './private-directory.ts';
+import { holdsDependencies, isTooWide, projectOf, realHome } from './project.ts';
 
 const maxBytes = 2 ** 30;
 const maxFiles = 50_000;
 
-export interface CopyOptions extends ViewOptions {
-  /** It is not copied. */
-  readonly store: string;
-}
-
 export class ProjectCopy implements FileView {
+  /** Its home has none of the user's files, apart from the copy and the shared paths. */
   readonly entry: ViewEntry;
-  readonly #options: CopyOptions;
+  /** Its home has links to the user's files, so it is only for processes that the tracer keeps from changing them. */
+  readonly guardedEntry: ViewEntry;
+  readonly #options: ViewOptions;
   readonly #project: string;
-  readonly #home = existsSync(homedir()) ? realpathSync(homedir()) : homedir();
+  readonly #home = realHome();
   readonly #root: string;
+  readonly #emptyHome: string;
   readonly #temporary = [tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].filter(existsSync).map((path) => realpathSync(path));
   /** What the run has created in the machine's temporary directories. */
   readonly #claimed = new Set<string>();
@@ -48,19 +49,21 @@ export class ProjectCopy implements FileView {
   readonly #copied = { files: 0, bytes: 0 };
 
   /** @throws EnvironmentError if the project is too large */
-  constructor(options: CopyOptions) {
-    const { dataRoot, folder } = options;
+  constructor(options: ViewOptions) {
+    const { dataRoot, folder, shared } = options;
     this.#options = options;
-    this.#project = this.#repositoryOf(folder) ?? folder;
+    this.#project = projectOf(folder);
     this.#root = join(dataRoot, '.copy');
-    const temporary = join(dataRoot, '.tmp');
-    mkdirSync(temporary);
-    chmodSync(temporary, 0o1777);
-    this.entry = {
+    this.#emptyHome = join(dataRoot, 'home.d');
+    const entryWith = (home: string): ViewEntry => ({
       copy: { project: this.#project, root: this.#root },
       // Python would write beside the modules of the machine.
-      environment: { HOME: join(this.#root, this.#home), TMPDIR: temporary, PYTHONDONTWRITEBYTECODE: '1' },
-    };
+      environment: { HOME: home, PYTHONDONTWRITEBYTECODE: '1' },
+    });
+    const inCopy = (path: string): string => (path === this.#project ? join(this.#root, path) : path);
+    createInPlaceOf(this.#home, this.#emptyHome, [this.#project, ...shared], inCopy);
+    this.entry = entryWith(shared.some((path) => isWithin(this.#home, path)) ? this.#home : this.#emptyHome);
+    this.guardedEntry = entryWith(join(this.#root, this.#home));
     this.#add('/', 'link');
     // The root was changed last. `Date.now()` has no fraction, and so can be earlier than the last files.
     this.#openedMs = statSync(this.#root).ctimeMs;
@@ -85,7 +88,8 @@ export class ProjectCopy implements FileView {
   }
 
   changedFiles(): ChangedFile[] {
-    const inCopy = listFiles(this.#root, '/').filter(({ changedMs }) => changedMs > this.#openedMs);
+    const all = [...listFiles(this.#root, '/'), ...listFiles(this.#emptyHome, this.#home)];
+    const inCopy = all.filter(({ changedMs }) => changedMs > this.#openedMs);
     const claimed = [...this.#claimed].flatMap((path) => {
       const stats = statsOf(path);
       return stats?.isFile() ? [{ path, changedMs: stats.ctimeMs }] : listFiles(path, path);
@@ -95,12 +99,6 @@ export class ProjectCopy implements FileView {
 
   async close(): Promise<void> {
     for (const path of this.#claimed) removeTree(path);
-  }
-
-  #repositoryOf(directory: string): string | undefined {
-    // A home that is under version control is no project.
-    if (isWithin(this.#home, directory)) return undefined;
-    return existsSync(join(directory, '.git')) ? directory : this.#repositoryOf(dirname(directory));
   }
 
   #add(path: string, how: 'copy' | 'link'): void {
@@ -119,13 +117,12 @@ export class ProjectCopy implements FileView {
     const { dataRoot, folder } = this.#options;
     mkdirSync(target);
     const isInProject = isWithin(path, this.#project);
-    // A system file may lie directly in the home, or in a temporary directory.
-    const isTooWide = [this.#home, dataRoot].some((one) => isWithin(one, path));
+    const copiesOnlyFiles = isTooWide(path, dataRoot);
     const areLinked = !isInProject || (holdsDependencies(path) && !isWithin(folder, path));
     for (const name of namesIn(path)) {
       const entry = join(path, name);
       if (isInProject && areLinked && name === '.cache') continue;
-      this.#add(entry, areLinked || (isTooWide && !statsOf(entry)?.isFile()) ? 'link' : 'copy');
+      this.#add(entry, areLinked || (copiesOnlyFiles && !statsOf(entry)?.isFile()) ? 'link' : 'copy');
     }
     keepOwner(target, stats);
     chmodSync(target, stats.mode | 0o700);
@@ -151,11 +148,6 @@ export class ProjectCopy implements FileView {
     utimesSync(target, stats.atime, stats.mtime);
   }
 }
-
-/** Packages, a repository's objects, a virtual environment, or a build directory that declares itself a cache. */
-const holdsDependencies = (directory: string): boolean =>
-  /\/(node_modules|\.git)$/.test(directory) ||
-  ['pyvenv.cfg', 'CACHEDIR.TAG'].some((marker) => existsSync(join(directory, marker)));
 
 /** A node of root's run may have another user. */
 function keepOwner(target: string, { uid, gid }: Stats): void {

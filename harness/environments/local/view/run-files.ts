@@ -1,25 +1,35 @@
 /** Chooses and holds the view of one run. Parts get it before it is open. */
-import { existsSync, mkdirSync, realpathSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { resolve } from 'node:path';
+import { chmodSync, existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { needsGuard } from '../../../config/guarded-systems.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { isWithin, realPath } from '../../../support/paths.ts';
 import type { ViewEntry } from '../../../support/view-entry.ts';
 import type { ChangedFile, ClusterPlan } from '../../cluster/environment.ts';
+import { guardObstacle } from '../guard/guard-obstacle.ts';
+import { listFiles } from './changed-files.ts';
 import { type FileView, machineFiles, type ViewOptions } from './file-view.ts';
+import { OverlayLimits } from './overlay-limits.ts';
 import { OverlayView } from './overlay-view.ts';
+import { createInPlaceOf } from './private-directory.ts';
 import { ProjectCopy } from './project-copy.ts';
 
 type Plan = Pick<ClusterPlan, 'system' | 'nodes' | 'storeDirectory'>;
 
-/** From renaming an older directory, changing the file of an unmapped owner, and replacing a path of `allowWrites`. */
-const overlayErrors =
-  /\b(?:EXDEV|EOVERFLOW|EBUSY)\b|cross-device link|value too large for (?:defined )?data type|resource busy/i;
-
 export class RunFiles implements FileView {
+  /** For the nodes and the commands of the system file. */
+  entry: ViewEntry = {};
+  /** For client programs, which the tracer does not guard. */
+  clientEntry: ViewEntry = {};
+  /** Present in the overlay view. */
+  limits: OverlayLimits | undefined;
+  /** Present in the copy of the project: the reason that this machine has no overlay view. */
+  whyNoOverlay: string | undefined;
   readonly #plan: Plan;
   readonly #dataRoot: string;
+  /** On the mount of the nodes' directories, so that a temporary file can be renamed into them. */
+  readonly #temporary: string;
   #view: FileView;
   #shared: readonly string[] = [];
   /** Kept after the view has ended. */
@@ -28,6 +38,7 @@ export class RunFiles implements FileView {
   constructor(plan: Plan, dataRoot: string) {
     this.#plan = plan;
     this.#dataRoot = realpathSync(dataRoot);
+    this.#temporary = join(this.#dataRoot, 'tmp.d');
     this.#view = machineFiles(this.#dataRoot);
   }
 
@@ -43,23 +54,30 @@ export class RunFiles implements FileView {
       ...(system.guard?.allowedWrites ?? []).map((path) => created(folder, path)),
       ...sockets.map(resolved),
     ];
-    const options = { dataRoot: this.#dataRoot, folder, shared: this.#shared };
+    createInPlaceOf(resolved(tmpdir()), this.#temporary, this.#shared);
+    chmodSync(this.#temporary, 0o1777);
+    const options = { dataRoot: this.#dataRoot, folder, store: resolved(storeDirectory), shared: this.#shared };
     const overlay = await openOverlay(options, parent);
-    this.#view =
-      typeof overlay === 'string' ? new ProjectCopy({ ...options, store: resolved(storeDirectory) }) : overlay;
+    if (typeof overlay === 'string') this.whyNoOverlay = overlay;
+    else this.limits = new OverlayLimits(overlay);
+    this.#view = typeof overlay === 'string' ? new ProjectCopy(options) : overlay;
+    this.clientEntry = this.#withVariables(this.#view.entry);
+    const { copy } = this;
+    this.entry =
+      copy && (await guardObstacle()) === undefined ? this.#withVariables(copy.guardedEntry) : this.clientEntry;
+  }
+
+  #withVariables(entry: ViewEntry): ViewEntry {
+    const { nodes, system } = this.#plan;
+    // One node would write a module's bytecode and another read it, which looks like data that bypasses their link.
+    const ofPeers = nodes.length > 1 && system.application === undefined && { PYTHONDONTWRITEBYTECODE: '1' };
+    const ofTemporary = !this.isShared(resolved(tmpdir())) && { TMPDIR: this.#temporary };
+    return { ...entry, environment: { ...ofTemporary, ...ofPeers, ...entry.environment } };
   }
 
   /** Present without namespaces. Only the tracer then keeps the nodes from the other files. */
   get copy(): ProjectCopy | undefined {
     return this.#view instanceof ProjectCopy ? this.#view : undefined;
-  }
-
-  get entry(): ViewEntry {
-    const { entry } = this.#view;
-    const { nodes, system } = this.#plan;
-    // One node would write a module's bytecode and another read it, which looks like data that bypasses their link.
-    const hasPeers = entry.namespace !== undefined && nodes.length > 1 && system.application === undefined;
-    return hasPeers ? { ...entry, environment: { PYTHONDONTWRITEBYTECODE: '1' } } : entry;
   }
 
   reach(path: string): string {
@@ -70,13 +88,9 @@ export class RunFiles implements FileView {
     return this.#view.isPrivate(path);
   }
 
-  /** Describes an error in this text that the view may have caused, and that the machine's own files would not. */
-  limitIn(text: string): string | undefined {
-    const [error] = (this.#view instanceof OverlayView && overlayErrors.exec(text)) || [];
-    return (
-      error &&
-      `the run's private view of the files may have caused the error '${error}'; add the directory that contains the path to 'allowWrites', or keep the path in {{directory}}`
-    );
+  /** Describes a difference from the machine's own files that a process has met, or that its output suggests. */
+  limitMetIn(outputs: readonly string[]): string | undefined {
+    return this.limits?.metWith(this.changedFiles()) ?? this.limits?.errorIn(outputs.join('\n'));
   }
 
   /** Whether the machine's own file at this path is the run's. */
@@ -90,7 +104,9 @@ export class RunFiles implements FileView {
   }
 
   changedFiles(): ChangedFile[] {
-    return this.#changed ?? this.#view.changedFiles();
+    if (this.#changed !== undefined) return this.#changed;
+    const temporary = listFiles(this.#temporary, resolved(tmpdir()), (path) => this.#shared.includes(path));
+    return [...this.#view.changedFiles(), ...temporary];
   }
 
   /** No process of the run may be left. */

@@ -3,7 +3,7 @@ import { dirname, relative } from 'node:path';
 import { text, warnIgnored } from '../../../cli/command.ts';
 import { naming, writeDraft } from '../../../cli/init/draft.ts';
 import type { ProjectDrafter } from '../../../cli/init/init.ts';
-import { guardObstacle } from '../../../environments/local/guard/node-guard.ts';
+import { guardObstacle } from '../../../environments/local/guard/guard-obstacle.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { exitCodes } from '../../../support/exit-codes.ts';
 import { shellCommand } from '../../../support/format.ts';

@@ -91,7 +91,11 @@ describe.runIf(canTrace)('proxies under the tracer', () => {
 });
 
 describe.runIf(process.platform === 'linux')('proxies without the tracer', () => {
-  beforeAll(() => void vi.stubEnv('FAULTLINE_TRACER', 'off').stubEnv('FAULTLINE_NAMESPACES', 'off'));
+  beforeAll(() => {
+    vi.stubEnv('FAULTLINE_TRACER', 'off');
+    vi.stubEnv('FAULTLINE_NAMESPACES', 'off');
+    vi.stubEnv('FAULTLINE_ALLOW_OUTSIDE', 'all');
+  });
   afterAll(() => void vi.unstubAllEnvs());
 
   test(

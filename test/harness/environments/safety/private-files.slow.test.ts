@@ -199,6 +199,33 @@ test.skipIf(process.platform !== 'linux')(
   },
 );
 
+describe.skipIf(process.platform !== 'linux')('without namespaces and the tracer', () => {
+  const script = () =>
+    'echo x > file; echo x > ~/file; mkdir -p ~/directory; echo x > ~/directory/file; touch ~/cache/ran';
+  const machine = () => {
+    vi.stubEnv('FAULTLINE_TRACER', 'off');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    return machineWith(script, { allowWrites: ['~/cache'] });
+  };
+
+  test('a system does not start', async () => {
+    const { home, run } = machine();
+    const { code, stderr } = await run('off', '--nemesis', 'none', '--time-limit', '1s').ended;
+    expect([code, readdirSync(join(home, 'cache'))]).toEqual([3, []]);
+    expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/FAULTLINE_NAMESPACES is off.*docker.*FAULTLINE_ALLOW_OUTSIDE=all/);
+  });
+
+  test('with consent, the project is a copy, and the home leads only to what is allowed', async () => {
+    const { project, home, run } = machine();
+    vi.stubEnv('FAULTLINE_ALLOW_OUTSIDE', 'all');
+    const owned = () => [project, join(home, 'file'), join(home, 'directory')].map(stateOf);
+    const before = owned();
+    const { stdout, stderr } = await run('off', '--nemesis', 'none', '--time-limit', '1s', '--json').ended;
+    expect([owned(), readdirSync(join(home, 'cache'))], stderr).toEqual([before, ['ran']]);
+    expect(JSON.parse(stdout).notes).toContainEqual(expect.stringContaining('no private view, because'));
+  });
+});
+
 test.skipIf(process.platform !== 'linux')('an error that only the view causes is no violation', async () => {
   const rotate = `'${process.execPath}' -e "fs.renameSync('directory', 'older')" || kill -KILL $PPID`;
   const { run } = machineWith(() => `if [ -e started ]; then ${rotate}; fi; touch started`);

@@ -21,7 +21,7 @@ async function start(sharedNames: readonly string[] = []) {
   fs.mkdirSync(directory);
   for (const [name, text] of Object.entries(original))
     text === '/' ? fs.mkdirSync(join(project, name)) : fs.writeFileSync(join(project, name), text);
-  const view = await OverlayView.open({ dataRoot, folder: project, shared: [], parent: [] });
+  const view = await OverlayView.open({ dataRoot, folder: project, store: dataRoot, shared: [], parent: [] });
   onTestFinished(() => view.close().then(() => removeTree(dataRoot)));
   const disk = new TracedDisk(directory, true, {
     reach: (path) => view.reach(path),

@@ -4,7 +4,8 @@ set -eu
 cd "$(dirname "$0")"
 language=$1
 shift
-cache=${TMPDIR:-/tmp}/faultline-log-servers-$(id -u)
+# A run has its own TMPDIR.
+cache=/tmp/faultline-log-servers-$(id -u)
 built=$cache/$language-$(cat server.go Server.java | cksum | cut -d' ' -f1)
 mkdir -p "$cache"
 [ -O "$cache" ] || { echo "$cache belongs to another user" >&2; exit 1; }

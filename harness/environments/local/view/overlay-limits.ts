@@ -1,0 +1,84 @@
+/** Notices when a program meets a difference between the overlay view and the machine's own files. */
+import { constants } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { textOf } from '../../../support/process-scan.ts';
+import type { ChangedFile } from '../../cluster/environment.ts';
+import { statsOf } from './changed-files.ts';
+import { type Mount, mountOf, readMounts } from './mount-table.ts';
+import type { OverlayView } from './overlay-view.ts';
+
+/** From a rename between mounts, changing the file of an unmapped owner, and removing a mount point. */
+const overlayErrors =
+  /\b(?:EXDEV|EOVERFLOW|EBUSY)\b|cross-device link|value too large for (?:defined )?data type|device or resource busy/i;
+const readOnlyErrors = /^.*(?:\bEROFS\b|read-only file system).*$/gim;
+/** The range and the path of a shared, read-only mapping. See proc_pid_maps(5). */
+const sharedMappings = /^(\S+) r-.s \S+ \S+ \S+ +(\/.*)$/gm;
+
+const view = "the run's private view of the files";
+const remedy = "keep the path in {{directory}}, or add the directory that contains it to 'allowWrites'";
+
+export class OverlayLimits {
+  readonly #view: OverlayView;
+  readonly #ownMounts: readonly Mount[];
+  readonly #machineMounts = readMounts('self');
+  /** Files of the machine that a process has mapped through a read-only descriptor. */
+  readonly #mapped = new Set<string>();
+  #refusal: string | undefined;
+
+  constructor(overlay: OverlayView) {
+    this.#view = overlay;
+    this.#ownMounts = readMounts(overlay.pid);
+  }
+
+  /** A mapping ends with its process, so call this before a kill. */
+  recordMappings(pids: readonly number[]): void {
+    for (const pid of pids)
+      for (const [, range, path = ''] of textOf(`/proc/${pid}/maps`).matchAll(sharedMappings)) {
+        // This link has the mode of the descriptor. A writable one already leads to the copy.
+        const link = statsOf(`/proc/${pid}/map_files/${range}`);
+        if (link !== undefined && (link.mode & constants.S_IWUSR) === 0) this.#mapped.add(path);
+      }
+  }
+
+  /** Before a call gives a file a new name. A program may hide the error, as `mv` does by copying the file. */
+  recordNaming(call: 'rename' | 'link', from: string, to: string): void {
+    if (this.#refusal !== undefined || !this.#refuses(call, from, to)) return;
+    this.#refusal = `${view} cannot ${call} ${from} to ${to}; keep both paths in {{directory}} or $TMPDIR, or add a directory that contains both to 'allowWrites'`;
+  }
+
+  /** Describes a difference that a process has met, whether or not it got an error. */
+  metWith(changed: readonly ChangedFile[]): string | undefined {
+    for (const { path } of changed) {
+      const original = this.#view.isCopiedEarly(path) ? undefined : statsOf(path);
+      if (!original?.isFile()) continue;
+      if (this.#mapped.has(path)) return `in ${view}, a read-only mapping of ${path} misses later writes; ${remedy}`;
+      if (original.nlink > 1) return `in ${view}, a write to ${path} does not reach its other hard links; ${remedy}`;
+    }
+    return this.#refusal;
+  }
+
+  /** Describes an error in a log that the view may have caused. */
+  errorIn(log: string): string | undefined {
+    const [error] = overlayErrors.exec(log) ?? [];
+    if (error !== undefined) return `${view} may have caused the error '${error}'; ${remedy}`;
+    const lines = log.match(readOnlyErrors) ?? [];
+    const path = this.#view.readOnlyPaths.find((one) => lines.some((line) => line.includes(basename(one))));
+    return (
+      path &&
+      `${view} cannot cover ${path}, which is therefore read-only: it is a large file beside a mount, or has an unsuitable file system; add it to 'allowWrites'`
+    );
+  }
+
+  /** Whether the call fails in the view, but would not on the machine. */
+  #refuses(call: 'rename' | 'link', from: string, to: string): boolean {
+    const areOnOneMount = (mounts: readonly Mount[]): boolean =>
+      mountOf(mounts, dirname(from)) === mountOf(mounts, dirname(to));
+    const source = statsOf(this.#view.reach(from));
+    if (source === undefined || !areOnOneMount(this.#machineMounts)) return false;
+    if (!areOnOneMount(this.#ownMounts)) return true;
+    if (call === 'link') return false;
+    const isMountPoint = this.#ownMounts.some(({ path }) => path === from || path === to);
+    const isOlderDirectory = source.isDirectory() && statsOf(from)?.isDirectory() === true;
+    return isMountPoint || (isOlderDirectory && this.#view.isInOverlay(from));
+  }
+}
