@@ -18,6 +18,7 @@ import { counted } from '../support/format.ts';
 import { monotonicMs, now } from '../support/host.ts';
 import { oneLine } from '../support/terminal.ts';
 import { nsPerMs } from '../support/time.ts';
+import { timeLimit } from '../support/time-limit.ts';
 import { isExclusive } from './planning/job-plan.ts';
 import type { CampaignRecord, CampaignRun } from './record/record.ts';
 import type { CampaignSettings } from './settings.ts';
@@ -104,7 +105,7 @@ async function investigate(directory: string, options: Options): Promise<Investi
   );
   const loadNs = record?.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
   const momentMs = proof && (proof.toNs - loadNs) / nsPerMs;
-  const signal = AbortSignal.any([options.signal, AbortSignal.timeout(Math.round(limitMs))]);
+  const { signal } = timeLimit(limitMs, options.signal);
   await using replayer = new LocalReplayer(store, jobs, Math.min(jobs, availableParallelism()));
   const sufficient = await sufficientFaults({ schedule, momentMs, sought: { kind }, replayer, signal });
   const { found, violations } = sufficient;

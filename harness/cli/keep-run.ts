@@ -1,4 +1,5 @@
 /** The work of `faultline keep`: shrinks a run, measures it, and writes its file. */
+
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { basicFaultOf } from '../../nemesis/actions/basic-fault.ts';
@@ -38,6 +39,7 @@ import { UsageError } from '../support/errors.ts';
 import { monotonicMs, requireWritable } from '../support/host.ts';
 import { withoutDirectories } from '../support/log-text.ts';
 import { oneLine } from '../support/terminal.ts';
+import { timeLimit } from '../support/time-limit.ts';
 import { type Args, requiredText, text } from './command.ts';
 import { threadsOf } from './parallel-runs.ts';
 import { shrinkDefaults, shrinkRun, shrinkTimeOf } from './replay-shrink.ts';
@@ -97,7 +99,7 @@ export async function keepRun(given: string, args: Args, signal: AbortSignal): P
 
   const jobs = hasVirtualTime(environment) ? Math.min(threads, maxMeasuringJobs) : 1;
   await using replayer = new LocalReplayer(store, jobs);
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
+  const limited = timeLimit(endMs - monotonicMs(), signal).signal;
   const test = await measureTest(shrunk, { replayer, sought, signal: limited, isFresh: !isShrunk, jobs, progress });
   if (signal.aborted) return { lines: ['interrupted; nothing was kept'] };
   const example = (test?.example ?? shrunk).records.verdict;

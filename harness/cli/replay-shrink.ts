@@ -32,6 +32,7 @@ import { counted, duration, shellCommand } from '../support/format.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { oneLine, printable } from '../support/terminal.ts';
 import { nsPerMs } from '../support/time.ts';
+import { timeLimit } from '../support/time-limit.ts';
 import { durationMs } from '../support/units.ts';
 import { type Args, flag, text, warnIgnored } from './command.ts';
 import type { ExactReplays } from './exact-replayer.ts';
@@ -113,7 +114,7 @@ async function shrinkExactly(
   signal: AbortSignal,
   args: Args,
 ): Promise<Printed> {
-  const stop = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(limitMs))]);
+  const stop = timeLimit(limitMs, signal).signal;
   let dir: string | undefined;
   const onStored = (directory: string): void => {
     dir = directory;

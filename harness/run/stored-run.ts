@@ -13,7 +13,7 @@ import { shellCommand } from '../support/format.ts';
 import { monotonicMs } from '../support/host.ts';
 import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
-import { maxTimerMs } from '../support/time.ts';
+import { timeLimit } from '../support/time-limit.ts';
 import { type Attempt, attemptRun, newDirectory, replayCommand } from './attempts/attempt.ts';
 import type { Outcome } from './attempts/conclude.ts';
 import type { RunOutcome } from './check-run.ts';
@@ -72,7 +72,9 @@ async function confirmed(work: StoredRunOptions, first: StoredRun): Promise<Stor
   const { what, runs } = confirmation;
   if (!work.quiet) process.stderr.write(`${oneLine(`replaying at normal speed, to confirm: ${what}`)}\n`);
   const notes = [`this run at normal speed confirms a finding of a run at speed ${record.speed}: ${what}`];
-  using end = endOfConfirmation(work);
+  // A search ends on time, even if a finding then remains a suspect.
+  const leftMs = (work.loadEndsByMs ?? Infinity) + confirmationGraceMs - monotonicMs();
+  using end = timeLimit(leftMs, undefined, 'the search has ended');
   const signal = AbortSignal.any([work.signal, end.signal]);
   const common = { ...work, signal, notes, stopOnViolation: true, loadEndsByMs: undefined, doubted: doubtedIn(work) };
   const verdicts: string[] = [];
@@ -94,14 +96,6 @@ async function confirmed(work: StoredRunOptions, first: StoredRun): Promise<Stor
     verdict: { ...first.verdict, notes: [...(first.verdict.notes ?? []), text] },
     observations: { ...first.observations, notes: [...first.observations.notes, { text }] },
   });
-}
-
-/** A search ends on time, even if a finding then remains a suspect. */
-function endOfConfirmation({ loadEndsByMs = Infinity }: StoredRunOptions): Disposable & { signal: AbortSignal } {
-  const end = new AbortController();
-  const leftMs = Math.min(maxTimerMs, loadEndsByMs + confirmationGraceMs - monotonicMs());
-  const timer = setTimeout(() => end.abort('the search has ended'), Math.max(0, leftMs));
-  return { signal: end.signal, [Symbol.dispose]: () => clearTimeout(timer) };
 }
 
 function describeAttempts([ofReplay, ofRecipe]: readonly string[]): string {

@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import { execa } from 'execa';
 import { EnvironmentError } from '../../support/errors.ts';
 import { root } from '../../support/installation.ts';
+import { timeLimit } from '../../support/time-limit.ts';
 import { followProgress, withProgress } from './progress.ts';
 
 /** Provided by the user, for example with docker/base.sh. */
@@ -42,19 +43,15 @@ export async function tryPull(
   notify: (line: string) => void,
   signal?: AbortSignal,
 ): Promise<boolean> {
-  const timeout = new AbortController();
-  const timer = setTimeout(() => timeout.abort(), registryTimeoutMs);
+  using limit = timeLimit(registryTimeoutMs, signal);
   try {
-    const stream = await docker.pull(image, {
-      abortSignal: AbortSignal.any([timeout.signal, signal ?? timeout.signal]),
-    });
-    clearTimeout(timer);
+    const stream = await docker.pull(image, { abortSignal: limit.signal });
+    // Only the registry's first response has a limit.
+    limit[Symbol.dispose]();
     notify(`pulling ${image}`);
     await withProgress('pulling', notify, followProgress(docker, stream));
     return true;
   } catch {
     return false;
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -4,6 +4,7 @@ import type { Recurrence } from '../../store/recurrence.ts';
 import type { Cause } from '../../store/reproduction.ts';
 import type { Schedule } from '../../store/schedule/schedule.ts';
 import { monotonicMs } from '../../support/host.ts';
+import { timeLimit } from '../../support/time-limit.ts';
 import type { CheckedRun, Replayer } from './attempts.ts';
 import type { perMinute } from './describe-rate.ts';
 import type { Rate } from './luck.ts';
@@ -59,7 +60,7 @@ export interface Result extends Measurement {
 }
 
 export const until = (endMs: number, signal: AbortSignal): AbortSignal =>
-  AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
+  timeLimit(endMs - monotonicMs(), signal).signal;
 
 /** The search's result replaces the run that chose the method. */
 export async function bestOf(

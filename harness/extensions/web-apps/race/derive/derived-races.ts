@@ -2,7 +2,7 @@
 
 import { formatList } from '../../../../diagnosis/grammar.ts';
 import type { AcceptedFinding, DerivedRace, RaceSettings, RaceVerdict } from '../../../../store/race-record.ts';
-import { maxTimerMs } from '../../../../support/time.ts';
+import { timeLimit } from '../../../../support/time-limit.ts';
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../system/race.ts';
 import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
 import { asUndecided, type Decision, decide, type RaceTask } from '../search/decide.ts';
@@ -78,12 +78,9 @@ export class DerivedRaces {
   /** Resolves to the summary. */
   async run(part = whole, progress: AuditProgress = new Map()): Promise<RaceVerdict> {
     const { signal: interrupt, settings, testbed } = this.#options;
-    const limit = new AbortController();
-    const signal = AbortSignal.any([interrupt, limit.signal]);
-    const timer = setTimeout(
-      () => limit.abort(`the time limit was reached (${settings.timeLimitMs / 1000}s)`),
-      Math.min(settings.timeLimitMs, maxTimerMs),
-    );
+    const reason = `the time limit was reached (${settings.timeLimitMs / 1000}s)`;
+    const limit = timeLimit(settings.timeLimitMs, interrupt, reason);
+    const { signal } = limit;
     testbed.traffic.onStray = (step) => this.#onStray(step);
     try {
       await this.#prepare(part, progress, signal);
@@ -96,7 +93,7 @@ export class DerivedRaces {
     } catch (error) {
       this.#summary.doubts.push(asUndecided(error, signal).message);
     } finally {
-      clearTimeout(timer);
+      limit[Symbol.dispose]();
       testbed.traffic.onStray = undefined;
     }
     // Even after the last race, since the writes have not been accounted for.
