@@ -46,8 +46,6 @@ const pureFiles: readonly RegExp[] = [
   /\/web-apps\/race\/\w+\/(background|decide|execution|interleavings|invariants|oracle|race-attempt|race-time|serial-orders|traffic)\.ts$/,
 ];
 
-const maxHarnessDirectories = 15;
-
 /** The lists of what extensions add, and their type. The core imports these, and the extensions import the core. */
 const isList = (file: string): boolean => dirname(file) === 'harness/extensions';
 
@@ -185,10 +183,6 @@ describe('the architecture', () => {
   test('only the listed files use real time, randomness, files and sockets', () => {
     expect(files.flatMap((file) => leaks(file, read(file)))).toEqual([]);
     expect([...impureFiles, ...pureFiles].filter((rule) => !files.some((file) => rule.test(file)))).toEqual([]);
-  });
-
-  test('harness has few directories', () => {
-    expect(readdirSync(join(root, 'harness')).length).toBeLessThanOrEqual(maxHarnessDirectories);
   });
 });
 

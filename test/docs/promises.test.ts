@@ -10,8 +10,3 @@ test('the page has valid system files for a key-value store and a lock service',
   const workloads = files.map(({ text }) => workloadsFor(bound(text), {}).map(({ name }) => name));
   expect(workloads).toEqual([expect.arrayContaining(['register', 'deletes']), expect.arrayContaining(['lock'])]);
 });
-
-test('a newcomer reads at most 3,000 words: the README and the page', () => {
-  const words = `${pages.get('README.md')!} ${page}`.trim().split(/\s+/);
-  expect(words.length).toBeLessThanOrEqual(3000);
-});

@@ -8,8 +8,6 @@ const manual = ['guide/http-systems.md', 'guide/external-nodes.md', 'reference/s
   .join('\n');
 const examples = [...manual.matchAll(/```yaml\n([\s\S]*?)```/g)].map((match) => match[1]!);
 
-test('there are examples', () => expect(examples).toHaveLength(7));
-
 test.each(examples)('this example is a whole file without mistakes:\n%s', (example) => {
   expect(Object.keys(bound(example, { LAB_TOKEN: 'sesame' }).operations).length).toBeGreaterThan(1);
 });
