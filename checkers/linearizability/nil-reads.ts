@@ -1,4 +1,5 @@
 import { ABSENT, type History } from '../history/history.ts';
+import { counter } from '../models/counter.ts';
 import type { AnyModel } from '../models/model.ts';
 import type { Attempt, CheckContext } from './attempt.ts';
 import { Decider } from './explain/decider.ts';
@@ -18,11 +19,14 @@ export type NilReads = 'absent' | 'unknown';
 export const isRead = ({ cell }: AnyModel, f: string): boolean =>
   cell === undefined ? f === 'read' : cell[f] === 'read';
 
-/** Returns a predicate on operation numbers that matches reads of nil; `undefined` if there can be none. */
+/** A counter may read nil before its first addition anyway, so `unknown` could only hide that it was lost. */
+export const ignoresNilReads = (model: AnyModel): boolean => model.step === counter.step;
+
+/** Returns a predicate on operation numbers that matches reads of nil that may be unknown; `undefined` if there can be none. */
 export function nilReadsIn(model: AnyModel, history: History): ((op: number) => boolean) | undefined {
   const { names, output, f } = history;
   const nil = history.values.find(null);
-  if (nil === ABSENT) return undefined;
+  if (nil === ABSENT || ignoresNilReads(model)) return undefined;
   const reads = Uint8Array.from({ length: names.size }, (_, name) => (isRead(model, names.get(name)) ? 1 : 0));
   return (op) => output[op] === nil && reads[f[op]!] === 1;
 }

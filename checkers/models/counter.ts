@@ -9,23 +9,24 @@ export type CounterInput = { readonly kind: 'read' } | { readonly kind: 'add'; r
 /**
  * A number, initially 0. `add` (value: the delta, of either sign; ok `result` may be the new total), `read`. Decimal
  * amounts add up exactly (`amounts.ts`).
+ *
+ * Many stores create a counter at its first addition. Until then the state is null, and a read may return null or 0.
  */
-export const counter: Model<number, CounterInput, Value> = {
+export const counter: Model<number | null, CounterInput, Value> = {
   name: 'counter',
   summary: 'add of a delta (ok result = new total, if given), read; one counter per key',
   operations: ['add', 'read'],
   partition: 'key',
   timed: false,
-  initial: 0,
+  initial: null,
   startingFrom: (value) =>
-    typeof value === 'number'
+    value === null || typeof value === 'number'
       ? { kind: 'state', state: value }
-      : refused('the initial value of a counter must be a number'),
+      : refused('the initial value of a counter must be a number or null'),
   understand(recorded) {
     const { f, outcome, input, output, result } = recorded;
     switch (f) {
       case 'read':
-        // Null stays a violation, since it means that the counter itself was lost.
         if (outcome === 'ok' && typeof (output ?? 0) !== 'number')
           return refused(`the value of an ok read of a counter must be a number, got ${show(output)}`);
         return parseRead(recorded);
@@ -36,10 +37,11 @@ export const counter: Model<number, CounterInput, Value> = {
         return refused('the model counter supports only add and read');
     }
   },
-  step(total, input, seen) {
+  step(state, input, seen) {
+    const total = state ?? 0;
     switch (input.kind) {
       case 'read':
-        if (seen === undefined || matchesTotal(seen, total)) return legal(total);
+        if (seen === undefined || seen === state || matchesTotal(seen, total)) return legal(state);
         return illegal(() => `it read ${show(seen)} while the counter was ${total}`);
       case 'add': {
         const next = plus(total, input.delta);
@@ -50,12 +52,16 @@ export const counter: Model<number, CounterInput, Value> = {
         return unreachable(input);
     }
   },
-  key: (total) => total,
-  show: String,
-  observes: (input) => input.kind === 'read' || input.delta === 0,
+  key: (state) => state,
+  show: (state) => String(state ?? 0),
+  // An addition of 0 creates the counter.
+  observes: (input) => input.kind === 'read',
   growth: {
     grows: (input) => input.kind === 'add' && input.delta >= 0,
-    mayBecome: (total, _input, seen) =>
-      typeof seen !== 'number' || total <= seen || total - seen <= roundingMargin(total),
+    mayBecome(state, _input, seen) {
+      if (seen === null) return state === null;
+      const total = state ?? 0;
+      return typeof seen !== 'number' || total <= seen || total - seen <= roundingMargin(total);
+    },
   },
 };

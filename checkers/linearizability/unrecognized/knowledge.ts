@@ -22,12 +22,16 @@ export interface Knowledge<Facts = unknown, In = unknown, Out = unknown> {
 
 const noKnowledge: Knowledge<null> = { none: null, step: () => legal(null), key: () => '', show: () => 'unknown' };
 
-const ofCounter: Knowledge<null, CounterInput, Value> = {
-  ...noKnowledge,
-  step: (_facts, _input, seen) =>
-    seen === undefined || typeof seen === 'number'
-      ? legal(null)
-      : illegal(() => `it got ${show(seen)}, which is not a number`),
+/** The only fact is whether the counter must exist. */
+const ofCounter: Knowledge<boolean, CounterInput, Value> = {
+  none: false,
+  key: String,
+  show: () => 'unknown',
+  step(exists, input, seen) {
+    const mayBeAbsent = input.kind === 'read' && !exists;
+    if (seen === undefined || typeof seen === 'number' || (seen === null && mayBeAbsent)) return legal(!mayBeAbsent);
+    return illegal(() => `it got ${show(seen)}, which is not a number`);
+  },
 };
 
 /** Facts that list the elements that the object must hold, as canonical text in ascending order. */

@@ -1,4 +1,4 @@
-import { isRead } from '../../../checkers/linearizability/nil-reads.ts';
+import { ignoresNilReads, isRead } from '../../../checkers/linearizability/nil-reads.ts';
 import type { AnyModel } from '../../../checkers/models/model.ts';
 import { type Args, flag, warn } from '../command.ts';
 import type { PropertyCheck } from './property-check.ts';
@@ -18,6 +18,8 @@ export function warnIgnoredChecks(args: Args, file: string, properties: readonly
     ignore('failed-cas', `${model.name} has no cas operation`);
   if (args['nil-reads'] === 'unknown' && !model.operations.some((f) => isRead(model, f)))
     ignore('nil-reads', `${model.name} has no read operation`);
+  if (args['nil-reads'] === 'unknown' && ignoresNilReads(model))
+    ignore('nil-reads', 'a counter may read nil before its first addition, and was lost if it does so later');
 }
 
 export function modelOf(property: PropertyCheck): AnyModel | undefined {

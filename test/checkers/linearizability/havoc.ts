@@ -56,7 +56,7 @@ function statesOf({ model }: SequentialObject): Value[] {
     case 'kv':
       return [null, ...range(-2, 6), '', 'a', 'b', [], ['a'], ['b'], [0], [1], [2]];
     case 'counter':
-      return range(-8, 10);
+      return [null, ...range(-8, 10)];
     case 'set':
       return range(0, 7).map((bits) => [0, 1, 2].filter((element) => (bits >> element) & 1));
     case 'fifo-queue':

@@ -19,6 +19,23 @@ function asIndeterminate(call: Call): Call {
 }
 
 describe('reads that returned nil', () => {
+  test('never excuse a lost counter', () => {
+    const object = objects.find(({ model }) => model === 'counter')!;
+    const model = models.get('counter')!;
+    let lost = 0;
+    for (let seed = 1; seed <= perModel; seed++) {
+      const calls = generated(object, seed, maxCalls).map((call) => (call.f === 'read' && call.output === 1 ? { ...call, output: null } : call));
+      const legal = explainable(object, calls, { failedCas: 'ignore' });
+      for (const nilReads of ['absent', 'unknown'] as const) {
+        const { verdict } = checkLinearizability(model, record(calls), { nilReads, vacuous: 'pass' });
+        expect(verdict.kind, `seed ${seed}`).toBe(legal ? 'pass' : 'violation');
+        expect(JSON.stringify(verdict)).not.toContain('--nil-reads');
+      }
+      if (!legal && explainable(object, calls.map(asIndeterminate), { failedCas: 'ignore' })) lost++;
+    }
+    expect(lost).toBeGreaterThan(0);
+  });
+
   test.each(['register', 'cas-register', 'kv'])('are unconstrained if nil means "unknown": %s', (name) => {
     const object = objects.find(({ model }) => model === name)!;
     const model = models.get(name)!;

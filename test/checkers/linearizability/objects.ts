@@ -114,8 +114,9 @@ const kv: SequentialObject = { ...register, model: 'kv', randomCall: (random) =>
 const counter: SequentialObject = {
   ...register,
   model: 'counter',
-  fresh: 0,
   randomCall: (random) => (random.chance(0.4) ? readCall : { f: 'add', input: random.pick([-1, 0, 1, 1, 2]) }),
+  outcomes: (state, call) =>
+    call.f === 'read' && state === null ? [null, 0].map((output) => ({ state, output })) : runCell(state, call),
 };
 
 const set: SequentialObject = {

@@ -519,6 +519,22 @@ const cases: Record<string, readonly Case[]> = {
       ],
       'it read 3 while the counter was 2',
     ],
+    [
+      'may be absent before the first addition',
+      [
+        ['read', null, output(0)],
+        ['read', null, output(null)],
+      ],
+      '0',
+    ],
+    [
+      'exists after any addition',
+      [
+        ['add', 0],
+        ['read', null, output(null)],
+      ],
+      'it read null while the counter was 0',
+    ],
     ['a wrong total', [['add', 2, result(3)]], 'it added 2 to 0 and got 3'],
     ['adds numbers', [['add', 'x']], 'the value of an add must be a number'],
   ],

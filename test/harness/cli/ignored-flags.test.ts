@@ -32,6 +32,7 @@ test('a replay applies --bug and --isolation', () => {
 
 test.each([
   [{ model: 'list-append', 'per-key': true, explain: false }, ['per-key', 'no-explain']],
+  [{ model: 'counter', 'nil-reads': 'unknown' }, ['nil-reads']],
   [{ model: 'mutex', 'failed-cas': 'assert', 'nil-reads': 'unknown' }, ['failed-cas', 'nil-reads']],
   [{ model: 'cas-register', 'failed-cas': 'assert', 'nil-reads': 'unknown', 'per-key': true }, []],
 ])('check with %j warns about %j', async (args, flags) => {

@@ -18,7 +18,7 @@ export function redundantIncrements(classified: Classified): number[] {
   for (const op of definite) {
     const total = classified.seen[classified.classOf[op]!];
     if (typeof total !== 'number') continue;
-    const distance = sign * plus(total, -(classified.subproblem.initial as number));
+    const distance = sign * plus(total, -((classified.subproblem.initial as number | null) ?? 0));
     farthest = Math.max(farthest, distance + roundingMargin(total));
   }
   const used = new Map<number, number>();

@@ -37,8 +37,10 @@ export function cellStart(input: unknown, seen: unknown, { model, initial }: Sub
 
 /** A read reveals the total, and so does an addition that returned the new total. */
 export function counterStart(input: unknown, seen: unknown, { model }: Subject): Start {
-  if (typeof seen !== 'number' || isInexact(seen)) return undefined;
   const { kind, delta } = input as { readonly kind: 'read' | 'add'; readonly delta?: number };
+  // A counter that reads 0 may not exist yet, and that state allows everything that a total of 0 does.
+  if (kind === 'read' && (seen === null || seen === 0)) return holding(model, null);
+  if (typeof seen !== 'number' || isInexact(seen)) return undefined;
   return before(model, seen, kind === 'read' ? 0 : delta!);
 }
 

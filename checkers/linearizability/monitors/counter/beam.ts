@@ -2,7 +2,7 @@ import { unknownCountOf } from '../../part.ts';
 import type { Decision, Procedure, Subproblem } from '../../procedure.ts';
 import { type Intervals, intervalsOf } from '../intervals.ts';
 import { SubsetSums } from './subset-sums.ts';
-import { amountsOf } from './tally.ts';
+import { type Amounts, amountsOf } from './tally.ts';
 import { UnknownAdds } from './unknown-adds.ts';
 
 /** With fewer indeterminate adds, the general search tries all their subsets quickly. */
@@ -33,17 +33,21 @@ export const counterBeam: Procedure = {
         beam = cheapest(moves, width);
       }
       const [found] = beam;
-      if (found !== undefined) return { kind: 'linearizable', order: () => operationsOf(found, problem) };
+      if (found === undefined) continue;
+      const order = operationsOf(found, problem);
+      return readsAbsentAfterAdd(order, problem) ? undefined : { kind: 'linearizable', order: () => order };
     }
     return undefined;
   },
 };
 
-interface Problem extends Intervals {
-  readonly initial: number;
-  /** The total after each operation, or NaN if it returned none. */
-  readonly totals: Float64Array;
-  readonly delta: Float64Array;
+/** The search takes null for 0. It places such reads as early as possible, so no other order would do better. */
+function readsAbsentAfterAdd(order: Int32Array, { delta, absentReads }: Problem): boolean {
+  const firstAdd = order.findIndex((op) => delta[op] !== 0);
+  return firstAdd !== -1 && order.subarray(firstAdd).some((op) => absentReads.has(op));
+}
+
+interface Problem extends Intervals, Amounts {
   /** The definite operations, in order of invocation. */
   readonly definite: readonly number[];
   readonly unknown: UnknownAdds;
@@ -54,7 +58,7 @@ function problemOf(subproblem: Subproblem, checkpoint: () => void): Problem | un
   const { part } = subproblem;
   const columns = unknownCountOf(part) < minUnknownAdds ? undefined : amountsOf(subproblem, checkpoint);
   if (columns === undefined) return undefined;
-  const { initial, totals, delta } = columns;
+  const { initial, delta } = columns;
   const reach = delta.reduce((sum, amount) => sum + Math.abs(amount), Math.abs(initial));
   if (reach > 2 ** 50 || !Number.isInteger(initial) || !delta.every(Number.isInteger)) return undefined;
   const ops = [...part.ops.keys()];
@@ -62,7 +66,7 @@ function problemOf(subproblem: Subproblem, checkpoint: () => void): Problem | un
   if (unknown.length < minUnknownAdds) return undefined;
   const definite = ops.filter((op) => part.definite[op] === 1);
   const { call, ret } = intervalsOf(part);
-  return { call, ret, initial, totals, delta, definite, unknown: new UnknownAdds(unknown, delta, call) };
+  return { ...columns, call, ret, definite, unknown: new UnknownAdds(unknown, delta, call) };
 }
 
 /** A linearization of some operations. */

@@ -1,4 +1,5 @@
 import { ABSENT, type History } from '../../../history/history.ts';
+import { kv } from '../../../models/kv.ts';
 import type { Subproblem } from '../../procedure.ts';
 import { checkpointMask } from '../evidence.ts';
 
@@ -60,17 +61,20 @@ export function tallyOf(subproblem: Subproblem, checkpoint: () => void): Tally |
   return { kind, before, after, delta, unit, mixed };
 }
 
-/**
- * The total that each operation returned (NaN if none), and the amount that it adds. A key of `kv` may start absent. That
- * counts as 0, unless a read could distinguish the two.
- */
-export function amountsOf(
-  { history, part, initial }: Subproblem,
-  checkpoint: () => void,
-): { initial: number; totals: Float64Array; delta: Float64Array } | undefined {
+export interface Amounts {
+  readonly initial: number;
+  /** The total that each operation returned, or NaN. */
+  readonly totals: Float64Array;
+  readonly delta: Float64Array;
+  /** The reads of null. Their total is 0, which is equivalent only if the counter never returns to 0. */
+  readonly absentReads: ReadonlySet<number>;
+}
+
+/** A counter that starts absent counts as 0. Undefined if an operation could distinguish the two without changing it. */
+export function amountsOf({ history, part, initial, model }: Subproblem, checkpoint: () => void): Amounts | undefined {
   if (initial !== null && typeof initial !== 'number') return undefined;
-  let readsAbsent = false;
-  let onlyGrows = true;
+  const absentReads = new Set<number>();
+  let addsZero = false;
   const add = history.names.find('add');
   const read = history.names.find('read');
   const totals = new Float64Array(part.ops.length).fill(Number.NaN);
@@ -83,15 +87,16 @@ export function amountsOf(
       const amount = numberOf(history, history.input[row]!);
       if (amount === undefined) return undefined;
       delta[op] = amount;
-      onlyGrows &&= amount > 0;
+      addsZero ||= amount === 0;
       if (!definite || history.result[row] === ABSENT) continue;
     } else if (history.f[row] !== read) return undefined;
     else if (!definite) continue;
     else if (initial === null && history.output[row] !== ABSENT) {
       const value = history.values.get(history.output[row]!);
-      if (value === 0) return undefined;
+      // An absent key of `kv` never reads as 0.
+      if (value === 0 && model.step === kv.step) return undefined;
       if (value === null) {
-        readsAbsent = true;
+        absentReads.add(op);
         totals[op] = 0;
         continue;
       }
@@ -100,7 +105,7 @@ export function amountsOf(
     if (total === undefined) return undefined;
     totals[op] = total;
   }
-  return readsAbsent && !onlyGrows ? undefined : { initial: initial ?? 0, totals, delta };
+  return absentReads.size > 0 && addsZero ? undefined : { initial: initial ?? 0, totals, delta, absentReads };
 }
 
 function numberOf(history: History, id: number): number | undefined {

@@ -30,9 +30,10 @@ export function everyOrder(object: SequentialObject, calls: readonly Call[], fro
   go([], [from]);
 }
 
-/** The states in which such orders end, as JSON. */
+/** The states in which such orders end, as JSON. A counter that does not exist yet is shown as 0. */
 export function endsOf(object: SequentialObject, calls: readonly Call[], from: Value): Set<string> {
   const ends = new Set<string>();
-  everyOrder(object, calls, from, (_, states) => ends.add(JSON.stringify(states.at(-1))));
+  const absent = object.model === 'counter' ? 0 : null;
+  everyOrder(object, calls, from, (_, states) => ends.add(JSON.stringify(states.at(-1) ?? absent)));
   return ends;
 }

@@ -9,14 +9,7 @@ import { decide } from './agreement.ts';
 
 const runs = sweep(60);
 const counter = objects.find(({ model }) => model === 'counter')!;
-const object: typeof counter = {
-  ...counter,
-  keyed: false,
-  outcomes(state, { f, input }) {
-    const total = (state as number) + (input as number);
-    return [f === 'read' ? { state, output: state } : { state: total, result: total }];
-  },
-};
+const object = { ...counter, keyed: false };
 
 /** A legal history of 150 operations, in which half of the adds time out. Those take effect at once, later or never. */
 function withTimeouts(random: Random): Call[] {
@@ -50,6 +43,25 @@ test('finds a valid order for nearly all legal histories with many timeouts', ()
   let found = 0;
   for (let seed = 1; seed <= runs; seed++) found += Number(findsOrder(withTimeouts(new Random(seed))));
   expect(found).toBeGreaterThanOrEqual(0.95 * runs);
+});
+
+test('accepts null before the first addition, but not when the total has returned to 0', () => {
+  const call = (f: string, at: number, fields: Partial<Call>): Call => ({
+    f,
+    outcome: 'ok',
+    invokedAt: 2 * at,
+    returnedAt: 2 * at + 1,
+    ...fields,
+  });
+  const absent = (at: number) => call('read', at, { output: null });
+  const upAndDown = [call('add', 1, { input: 1 }), call('add', 2, { input: -1 })];
+  let found = 0;
+  for (let seed = 1; seed <= runs / 3; seed++) {
+    const rest = withTimeouts(new Random(seed));
+    found += Number(findsOrder([absent(0), ...upAndDown, ...rest]));
+    expect(findsOrder([...upAndDown, absent(3), ...rest])).toBe(false);
+  }
+  expect(found).toBeGreaterThan(runs / 4);
 });
 
 test('returns only valid orders for histories with a changed read', () => {

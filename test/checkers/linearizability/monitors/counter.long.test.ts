@@ -28,7 +28,7 @@ const kinds = [
 function anyCounter(seed: number): { object: SequentialObject; initial?: Value } {
   const object = objects.find(({ model }) => model === 'counter')!;
   const random = new Random(seed);
-  const fresh = random.pick([0, 0, 5]);
+  const fresh = random.pick([null, null, 0, 5]);
   const adds = random.pick([0.4, 0.6, 0.8]);
   const { deltas } = kinds[seed % kinds.length]!;
   return {
@@ -37,13 +37,8 @@ function anyCounter(seed: number): { object: SequentialObject; initial?: Value }
       keyed: false,
       fresh,
       randomCall: (choice: Random) => (choice.chance(adds) ? { f: 'add', input: choice.pick(deltas) } : { f: 'read' }),
-      outcomes(state, { f, input }) {
-        if (f === 'read') return [{ state, output: state }];
-        const total = (state as number) + (input as number);
-        return [{ state: total, result: total }];
-      },
     },
-    ...(fresh === 0 ? {} : { initial: fresh }),
+    ...(fresh === null ? {} : { initial: fresh }),
   };
 }
 
