@@ -62,3 +62,6 @@ export interface ViolationKind {
   /** Replaces the raw responses of the other operations. */
   readonly cause?: string;
 }
+
+/** The only promise that a value breaks if no client wrote it, or if its write failed. */
+export const onlyWritten = 'reads return only written values';

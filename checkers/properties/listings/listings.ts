@@ -1,6 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import { checkNoOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { ScanCheck } from './scan-check.ts';
 import { readListings, scanOperations } from './scans.ts';
@@ -12,6 +13,7 @@ const spec: PropertySpec = {
   keys: 'shared',
   summary: 'scans in pages return each lasting key once, in order, and only keys and values that existed meanwhile',
   promise: 'listings are complete',
+  promiseByKind: { phantom: onlyWritten, aborted: onlyWritten },
   counterexample: 'scan',
   violations: {
     missing: {

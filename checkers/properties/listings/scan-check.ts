@@ -155,7 +155,7 @@ export class ScanCheck {
       if (failed !== undefined) return anomaly('aborted', 'but that write had failed', failed);
       return anomaly('phantom', 'which had not been written to it');
     }
-    if (last === undefined) return anomaly('deleted', 'which had not been written');
+    if (last === undefined) return anomaly('phantom', 'which had not been written');
     if (last.value === null) return anomaly('deleted', 'which was deleted before the scan began', write, last);
     return anomaly('stale', `which was overwritten by ${canonical(last.value)} before the scan began`, write, last);
   }

@@ -4,6 +4,7 @@ import { Notes } from '../../framework/notes.ts';
 import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { type History, OK } from '../../history/history.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { checkCommittedOffsets, checkSendOrder } from './kafka-guarantees.ts';
 import { KafkaLogs } from './kafka-logs.ts';
@@ -19,6 +20,7 @@ const spec: PropertySpec = {
   keys: 'shared',
   summary: "send, poll, txn, assign, subscribe: the rules of log for Kafka's clients, and no consumer skips or rewinds",
   promise: 'a log keeps its records in order',
+  promiseByKind: { phantom: onlyWritten },
   violations: {
     overwritten: {
       kind: 'overwritten record',

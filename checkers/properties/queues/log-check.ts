@@ -14,7 +14,7 @@ export class LogCheck {
   private readonly records: LogRecords;
   private readonly breaches: Violations;
   private readonly budget: Budget;
-  /** The earliest response for each (offset, element) pair, sorted by offset. */
+  /** The earliest response for each (offset, element) pair, sorted by offset. Phantoms break no other rule. */
   private readonly observations: readonly RecordObservation[];
 
   constructor(history: History, ofKey: string, records: LogRecords, breaches: Violations, budget: Budget) {
@@ -24,15 +24,16 @@ export class LogCheck {
     this.breaches = breaches;
     this.budget = budget;
     const fetched = records.fetches.flatMap((fetch) => fetch.records);
-    const first = new Map<string, RecordObservation>();
-    for (const one of [...records.acknowledged, ...fetched].sort((a, b) => this.endOf(a) - this.endOf(b)))
-      if (!first.has(nameOf(one))) first.set(nameOf(one), one);
-    this.observations = [...first.values()].sort((a, b) => a.offset - b.offset);
+    const all = [...records.acknowledged, ...fetched].sort((a, b) => this.endOf(a) - this.endOf(b));
+    const { produced = [], phantom = [] } = Object.groupBy(all, (one) =>
+      this.wasProduced(one) ? 'produced' : 'phantom',
+    );
+    this.observations = firstOfEach(produced);
     const elements = new Set(fetched.map(({ element }) => element));
     this.neverFetched = records.acknowledged.filter(({ element }) => !elements.has(element)).length;
     this.checkLosses();
     this.checkOffsets();
-    this.checkOrigins();
+    this.reportPhantoms(firstOfEach(phantom));
     if (records.isOrderedInRealTime !== false) this.checkOrder();
     for (const fetch of records.fetches) this.checkFetch(fetch);
   }
@@ -83,12 +84,17 @@ export class LogCheck {
     }
   }
 
-  private checkOrigins(): void {
+  private wasProduced({ element, op }: RecordObservation): boolean {
     const { history, records } = this;
-    for (const { element, op } of this.observations) {
+    const producer = records.producers.get(element);
+    return producer !== undefined && history.outcome[producer] !== FAILED && !history.precedes(op, producer);
+  }
+
+  private reportPhantoms(phantoms: readonly RecordObservation[]): void {
+    const { history, records } = this;
+    for (const { element, op } of phantoms) {
       const producer = records.producers.get(element);
       const isRefused = producer !== undefined && history.outcome[producer] === FAILED;
-      if (producer !== undefined && !isRefused && !history.precedes(op, producer)) continue;
       const { produce, produced, fetched } = records.terms;
       const how = isRefused ? `though its ${produce} failed` : `though no client had ${produced} it`;
       this.breaches.add('phantom', op, () => ({
@@ -154,3 +160,10 @@ export class LogCheck {
 }
 
 const nameOf = ({ offset, element }: RecordObservation): string => `${offset} ${element}`;
+
+/** The first observation of each record, sorted by offset. */
+function firstOfEach(observations: readonly RecordObservation[]): RecordObservation[] {
+  const first = new Map<string, RecordObservation>();
+  for (const one of observations) if (!first.has(nameOf(one))) first.set(nameOf(one), one);
+  return [...first.values()].sort((a, b) => a.offset - b.offset);
+}

@@ -3,6 +3,7 @@ import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
 import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isWrittenAndUnread } from '../common/final-reads.ts';
 import { LogCheck } from './log-check.ts';
@@ -15,6 +16,7 @@ const spec: PropertySpec = {
   reads: ['fetch'],
   summary: 'produce, fetch: one log with offsets, in which nothing is lost, moved, repeated or skipped',
   promise: 'a log keeps its records in order',
+  promiseByKind: { phantom: onlyWritten },
   violations: {
     lost: {
       kind: 'lost record',

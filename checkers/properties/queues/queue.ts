@@ -6,6 +6,7 @@ import { type PropertySpec, property } from '../../framework/property.ts';
 import { withRefusalsFailed } from '../../framework/results.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, FAILED, type History, OK } from '../../history/history.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isWrittenAndUnread, readStartOf } from '../common/final-reads.ts';
 import { type QueueElement, QueueElements, queueOperations } from './queue-elements.ts';
@@ -16,6 +17,7 @@ const spec: PropertySpec = {
   ...queueOperations,
   summary: 'enqueue, dequeue, acknowledge: every element is delivered, and never again once acknowledged',
   promise: 'every message is delivered',
+  promiseByKind: { phantom: onlyWritten },
   violations: {
     lost: {
       kind: 'lost element',

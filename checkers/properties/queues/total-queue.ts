@@ -5,6 +5,7 @@ import { checkOptions, jsonList } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { withRefusalsFailed } from '../../framework/results.ts';
 import type { Value } from '../../history/operation.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { QueueHistory } from './queue-history.ts';
 import { noteUnansweredFinalDequeues, noteUnemptied, refusable } from './queue-operations.ts';
@@ -21,6 +22,7 @@ const spec: PropertySpec = {
   reads: [],
   summary: 'enqueue, dequeue, drain: every enqueued element is dequeued; --initial LIST',
   promise: 'every message is delivered',
+  promiseByKind: { phantom: onlyWritten, unexpected: onlyWritten },
   violations: {
     lost: {
       kind: 'lost element',

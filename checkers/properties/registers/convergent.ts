@@ -7,6 +7,7 @@ import type { Violations } from '../../framework/violations.ts';
 import type { History } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
 import type { ViolationKind } from '../../traits.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isFinal, isReadAfter, lastPossibleWrite } from '../common/final-reads.ts';
 import { knownReplicasIn, parseAccess, type Read, ReplicatedKey, replicasIn } from './replicated-key.ts';
@@ -41,7 +42,7 @@ const superseded: ViolationKind = {
 
 const vocabulary = { writes: ['write', 'cas'], reads: ['read'] };
 
-const promiseByKind = { unexpected: 'reads return only written values', lost: 'acknowledged writes survive' };
+const promiseByKind = { unexpected: onlyWritten, lost: 'acknowledged writes survive' };
 
 const withWinner: PropertySpec = {
   ...vocabulary,

@@ -3,12 +3,13 @@ import { byKey } from '../../framework/keyed.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { FAILED, OK } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass } from '../../verdict.ts';
 
 const spec: PropertySpec = {
   name: 'added-elements',
   summary: 'sets: every element that is read was added',
-  promise: 'reads return only written values',
+  promise: onlyWritten,
   writes: ['add'],
   reads: ['read'],
   perKey: true,

@@ -7,6 +7,7 @@ import { type Evidence, type PropertySpec, property } from '../../framework/prop
 import { checkReadResult, checkWriteResult, withRefusalsFailed } from '../../framework/results.ts';
 import type { History, Operation } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isFinal, isReadAfter } from '../common/final-reads.ts';
 
@@ -16,7 +17,7 @@ const spec: PropertySpec = {
   reads: ['read'],
   summary: 'in final reads, deleted keys are absent and all other keys have their value',
   promise: 'acknowledged writes survive',
-  promiseByKind: { resurrected: 'deleted keys stay deleted', unexpected: 'reads return only written values' },
+  promiseByKind: { resurrected: 'deleted keys stay deleted', unexpected: onlyWritten },
   evidenceByPromise: { 'acknowledged writes survive': 'kept' },
   violations: {
     resurrected: {

@@ -9,8 +9,9 @@ export interface SetElement {
   /** When the first add was acknowledged. */
   acknowledgedAt: number;
   acknowledgedBy: number;
-  /** The position after which every read must contain the element. */
+  /** The position after which every read must contain the element, and the add or read that ended there. */
   knownAt: number;
+  knownBy: number;
   /** When the first read that saw it completed, and that read. */
   seenAt: number;
   seenBy: number;
@@ -34,6 +35,7 @@ export const unseenElement = (id: number): SetElement => ({
   acknowledgedAt: NEVER,
   acknowledgedBy: ABSENT,
   knownAt: NEVER,
+  knownBy: ABSENT,
   seenAt: NEVER,
   seenBy: ABSENT,
   addedBy: ABSENT,

@@ -4,14 +4,13 @@ import { Notes } from '../../framework/notes.ts';
 import { checkOptions, flag, oneOf, withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { type History, OK } from '../../history/history.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isFinal, isWrittenAndUnread } from '../common/final-reads.ts';
 import { addOperationNames, nounOf, SetHistory, type SetRules, type SetTally } from './set-history.ts';
 import { StabilityTally } from './stability.ts';
 
 const vocabulary = { writes: addOperationNames, reads: ['read'] };
-
-const onlyWritten = 'reads return only written values';
 
 const setFullSpec: PropertySpec = {
   name: 'set-full',
@@ -28,6 +27,7 @@ const broadcastSpec: PropertySpec = {
   name: 'broadcast',
   summary: 'broadcast a message, read all messages of a node: every message reaches every node',
   promise: 'every addition reaches every node',
+  promiseByKind: { unexpected: onlyWritten, phantom: onlyWritten },
   ...vocabulary,
   counterexample: 'gossip',
 };
@@ -55,7 +55,7 @@ export interface SetOptions {
  * Checks that a set retains every element added to it.
  *
  * The set is grow-only: `add` of elements and `read` of the whole set (Jepsen's `set-full`). An element is *known* once its
- * add is acknowledged or a read that saw it completes; every read that starts later must contain it.
+ * add is acknowledged, or has started and a read that saw it completes; every read that starts later must contain it.
  *
  * Violations, per element:
  * - `lost`: known, but missing from the last read or from any read marked as final (`phase`);

@@ -75,13 +75,17 @@ export class SetHistory {
     const read = history.names.find('read');
     const recordRead = (op: number): void => this.recordRead(op);
     const recordAdd = (op: number): void => this.recordAdd(op, evidence, notes);
-    let isMarked = false;
+    // Adds come first, because a read makes an element known only if an add of it has started.
     for (const op of operations) {
       budget.step();
-      if (history.f[op] === read) {
-        isMarked ||= history.phase(op) !== undefined;
-        evidence.skipped.operation(op, recordRead);
-      } else if (adds.includes(history.f[op]!)) evidence.skipped.operation(op, recordAdd);
+      if (adds.includes(history.f[op]!)) evidence.skipped.operation(op, recordAdd);
+    }
+    let isMarked = false;
+    for (const op of operations) {
+      if (history.f[op] !== read) continue;
+      budget.step();
+      isMarked ||= history.phase(op) !== undefined;
+      evidence.skipped.operation(op, recordRead);
     }
     this.hasSettled = this.finals.length > 0 || !isMarked;
     if (!history.invocationsKnown) this.reads.sort((a, b) => readStartOf(history, a) - readStartOf(history, b));
@@ -142,7 +146,14 @@ export class SetHistory {
     if (!this.isAcknowledged(op, evidence, notes)) return;
     element.acknowledgedAt = history.completedAt[op]!;
     element.acknowledgedBy = op;
-    element.knownAt = Math.min(element.knownAt, element.acknowledgedAt);
+    this.recordKnown(element, op);
+  }
+
+  private recordKnown(element: SetElement, op: number): void {
+    const completedAt = this.history.completedAt[op]!;
+    if (completedAt >= element.knownAt) return;
+    element.knownAt = completedAt;
+    element.knownBy = op;
   }
 
   /** An `ok` add with another result counts as indeterminate. */
@@ -169,7 +180,7 @@ export class SetHistory {
       this.budget.step();
       if (element.stamp === index) this.duplicates.set(element.id, op);
       element.stamp = index;
-      element.knownAt = Math.min(element.knownAt, completedAt);
+      if (completedAt > element.startedAt) this.recordKnown(element, op);
       if (completedAt >= element.seenAt) continue;
       element.seenAt = completedAt;
       element.seenBy = op;
@@ -254,8 +265,8 @@ export class SetHistory {
 
   /** An element that only final reads revealed must be in all of them, because the nodes had time to converge. */
   private checkAgreement(element: SetElement, breaches: Violations): void {
-    const { id, addedBy, seenBy, startedAt } = element;
-    if (element.isLost || element.acknowledgedBy !== ABSENT || seenBy === ABSENT || startedAt === NEVER) return;
+    const { id, addedBy, knownBy, startedAt } = element;
+    if (element.isLost || element.acknowledgedBy !== ABSENT || knownBy === ABSENT) return;
     this.finalContents ??= this.finals.map((op) => new Set(this.contents(op)));
     const read = this.finals.find(
       (op, at) => startedAt < readStartOf(this.history, op) && !this.finalContents?.[at]?.has(element),
@@ -263,13 +274,14 @@ export class SetHistory {
     if (read === undefined) return;
     this.reportLost(element, breaches, () => ({
       why: `${this.show(id)} was seen by a read, and ${this.finalReadMisses(read) ?? 'a final read misses it'}`,
-      operations: [addedBy, seenBy, read],
+      operations: [addedBy, knownBy, read],
     }));
   }
 
   private reportLost(element: SetElement, breaches: Violations, explain: () => PropertyViolation): void {
     element.isLost = true;
-    breaches.add('lost', originOf(element), explain);
+    const { acknowledgedBy, addedBy } = element;
+    breaches.add('lost', acknowledgedBy === ABSENT ? addedBy : acknowledgedBy, explain);
   }
 
   private finalReadMisses(read: number): string | undefined {
@@ -300,9 +312,8 @@ export class SetHistory {
 
   /** The add or read that made the element known, and one of `candidates` that misses it. */
   private missing(element: SetElement, end: string, candidates: readonly number[]): PropertyViolation {
-    const first = element.seenAt === element.knownAt ? element.seenBy : element.acknowledgedBy;
     const last = this.lastWithout(element, candidates);
-    const [witness, read] = this.unexplainedPair(element, [first, last], candidates);
+    const [witness, read] = this.unexplainedPair(element, [element.knownBy, last], candidates);
     const how = witness === element.acknowledgedBy ? 'acknowledged' : 'seen by a read';
     const ending = this.finalReadMisses(read) ?? (read === last ? end : 'a later read misses it');
     const why = `${this.show(element.id)} was ${how}, and ${ending}`;
@@ -380,7 +391,3 @@ export class SetHistory {
     return `${nounOf(this.history)} ${canonical(this.table.get(id))}${ofKey(this.history, this.key)}`;
   }
 }
-
-/** The operation to attribute the element to: its acknowledged add, else any add, else the first read that saw it. */
-const originOf = ({ acknowledgedBy, addedBy, seenBy }: SetElement): number =>
-  [acknowledgedBy, addedBy, seenBy].find((op) => op !== ABSENT)!;

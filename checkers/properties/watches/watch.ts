@@ -6,6 +6,7 @@ import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, type History, NEVER, OK } from '../../history/history.ts';
 import type { ViolationKind } from '../../traits.ts';
+import { onlyWritten } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import type { WatchAnomaly } from './anomaly.ts';
 import { Coverage } from './coverage.ts';
@@ -30,6 +31,7 @@ const spec: PropertySpec = {
   keys: 'shared',
   summary: 'put, delete, batch, subscribe, watch: a change feed loses, repeats, reorders and invents no event',
   promise: 'a watch gets every change',
+  promiseByKind: { 'invented-event': onlyWritten },
   prefixClosed: true,
   counterexample: 'watch',
   violations: {

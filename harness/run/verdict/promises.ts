@@ -1,6 +1,8 @@
 /** Which promises a checker tests, and what the findings of one run show about them. Pure. */
+
 import type { Checker } from '../../../checkers/checker.ts';
 import { invariantsChecker } from '../../../checkers/properties/applications/invariants.ts';
+import { onlyWritten } from '../../../checkers/traits.ts';
 import { fieldsOf, recordsIn } from '../../diagnosis/failures/fields.ts';
 import { failuresIn } from '../../store/diagnosis.ts';
 import { type DoubtKind, isSuspect } from '../../store/doubts.ts';
@@ -28,7 +30,6 @@ export const clusterPromises = {
 } as const;
 
 const convergence = 'replicas converge';
-const onlyWritten = 'reads return only written values';
 
 /** For the built-in checkers that have no traits. */
 const byName: ReadonlyMap<string, string> = new Map([

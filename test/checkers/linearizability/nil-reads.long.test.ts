@@ -24,7 +24,9 @@ describe('reads that returned nil', () => {
     const model = models.get('counter')!;
     let lost = 0;
     for (let seed = 1; seed <= perModel; seed++) {
-      const calls = generated(object, seed, maxCalls).map((call) => (call.f === 'read' && call.output === 1 ? { ...call, output: null } : call));
+      const calls = generated(object, seed, maxCalls).map((call) =>
+        call.f === 'read' && call.output === 1 ? { ...call, output: null } : call,
+      );
       const legal = explainable(object, calls, { failedCas: 'ignore' });
       for (const nilReads of ['absent', 'unknown'] as const) {
         const { verdict } = checkLinearizability(model, record(calls), { nilReads, vacuous: 'pass' });

@@ -68,6 +68,12 @@ test.each<[what: string, calls: readonly Short[][], expected: string | readonly 
   ['replaced', [add('a', 1), add('b', 1), get(0, '1b', 'final')], ['lost', 'overwritten']],
   ['twice', [add('a', 1), get(0, '1a 2a')], ['duplicate']],
   ['an element that was never produced', [add('a', 1), get(0, '1a 2z')], ['phantom']],
+  [
+    'a phantom that is gone again',
+    [add('a', 1), get(0, '1a 2z'), get(0, '1a', 'final'), get(2, '', 'final')],
+    ['phantom'],
+  ],
+  ['a phantom whose offset is used later', [get(0, '1z'), add('a', 1), get(0, '1a', 'final')], ['phantom']],
   ['its produce failed', [add('a', 1), add('b', 0, 'fail'), get(0, '1a 2b')], ['phantom']],
   ['an element placed before an earlier one', [add('a', 2), add('b', 1), get(0, '1b 2a')], ['reordered']],
   ['offsets go back', [add('a', 1), add('b', 2), get(0, '2b 1a')], ['backwards']],

@@ -112,15 +112,15 @@ test('finds the kinds of violation that the definitions give', () => {
       const all = calls.filter(({ value }) => value === element);
       const possible = all.filter(({ outcome }) => outcome !== 'fail');
       const acknowledged = all.filter(({ outcome }) => outcome === 'ok');
-      const isSeen = okReads(calls).some((call) => has(call, element));
+      const sightings = okReads(calls).filter((call) => has(call, element) && possible.some((add) => !before(call, add)));
       for (const call of okReads(calls)) {
         if (has(call, element)) {
           if (all.length > 0 && possible.length === 0) expected.add('phantom');
           else if (possible.every((add) => before(call, add))) expected.add('unexpected');
         } else {
-          const witnesses = [...acknowledged, ...okReads(calls).filter((other) => has(other, element))];
+          const witnesses = [...acknowledged, ...sightings];
           const isKnown = witnesses.some((witness) => before(witness, call));
-          const isShown = acknowledged.length === 0 && isSeen && possible.some((add) => add.invoked < call.invoked);
+          const isShown = acknowledged.length === 0 && sightings.length > 0 && possible.some((add) => add.invoked < call.invoked);
           const isLast = okReads(calls).every((other) => other.invoked <= call.invoked);
           const hasSettled = okReads(calls).some(({ phase }) => phase === 'final');
           if (call.phase === 'final' ? isKnown || isShown : isKnown && isLast && hasSettled) expected.add('lost');

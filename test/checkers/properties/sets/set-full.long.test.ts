@@ -38,6 +38,8 @@ describe('elements', () => {
     ],
     ['twice in one read', [...add(0, 1), ...read(0, [1, 1])], 'violation', ['duplicated']],
     ['never added', [...add(0, 1), ...read(0, [1, 7])], 'violation', ['unexpected']],
+    ['never added, and gone again', [...add(0, 1), ...read(0, [1, 7]), ...read(0, [1])], 'violation', ['unexpected']],
+    ['failed, seen, and gone again', [...add(0, 1, 'fail'), ...read(0, [1]), ...read(0, [])], 'violation', ['phantom']],
     ['never added, of another type', [...add(0, 1), ...read(0, [1, '1'])], 'violation', ['unexpected']],
     [
       'read before it was added',
@@ -169,14 +171,15 @@ function breachesOf(calls: readonly Call[]): { kinds: string[]; neverRead: numbe
       const mine = adds.filter(({ value }) => value === e);
       const seen = reads.filter((r) => sees(r, e));
       const possible = mine.filter(({ outcome }) => outcome !== 'fail');
-      const sure = [...mine.filter(({ outcome }) => outcome === 'ok'), ...seen];
+      const isExplained = (r: Call) => possible.some((call) => call.invoked < r.completed);
+      const sure = [...mine.filter(({ outcome }) => outcome === 'ok'), ...seen.filter(isExplained)];
       const missedBy = reads.filter((r) => !sees(r, e) && sure.some((known) => before(known, r)));
       if (missedBy.length > 0) kinds.add(sees(last!, e) ? 'stale' : 'lost');
       if (missedBy.length > 0 && sees(last!, e)) for (const r of missedBy) stale.add(r);
       if (reads.some((r) => (r.answer as Value[]).filter((x) => x === e).length > 1)) kinds.add('duplicated');
       for (const r of seen) {
         if (mine.length > 0 && possible.length === 0) kinds.add('phantom');
-        else if (!possible.some((call) => call.invoked < r.completed)) kinds.add('unexpected');
+        else if (!isExplained(r)) kinds.add('unexpected');
       }
       const acknowledged = mine.filter(({ outcome }) => outcome === 'ok');
       const judged = reads.some((r) => acknowledged.some((call) => before(call, r)));
