@@ -57,7 +57,7 @@ export interface SshHosts {
   readonly config?: string | undefined;
   /** Allows clock faults, which set the clock of the whole host. */
   readonly allowClockChanges?: boolean | undefined;
-  /** How long the nodes may take to recover from faults, in seconds. Default: 60. */
+  /** How long the nodes may take to become ready, in seconds. Default: 60. */
   readonly readyWithinSeconds?: number | undefined;
 }
 
