@@ -54,6 +54,7 @@ export interface Resource {
   readonly name?: string;
   readonly external?: unknown;
   readonly driver_opts?: { readonly device?: string; readonly type?: string; readonly o?: string };
+  readonly ipam?: { readonly driver?: string; readonly config?: readonly { readonly subnet?: string }[] };
 }
 
 export interface Config {

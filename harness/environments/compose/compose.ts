@@ -173,7 +173,7 @@ class ComposeCluster implements RunningCluster {
       this.#notify(`starting the Compose project '${this.#compose.project}' as '${project.name}'`);
       await project.up({
         definition: defined(definition, 'a project that the run starts has a definition'),
-        store: this.#plan.storeDirectory,
+        plan: this.#plan,
         signal: this.#stopping.signal,
         notify: this.#notify,
         reconfigure: isTraced ? (config) => this.#traced.configure(project.name, config) : undefined,

@@ -3,6 +3,7 @@
 import type Docker from 'dockerode';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { findCompose, runSync } from '../../config/compose-command.ts';
+import { readConfig } from '../../config/compose-config.ts';
 import { resolveCompose } from '../../config/compose-project.ts';
 import { defined } from '../../support/defined.ts';
 import type { DoctorCheck } from '../cluster/descriptor.ts';
@@ -10,8 +11,11 @@ import { engine as reachEngine } from '../engine/engine.ts';
 import { ensureImage } from '../engine/image.ts';
 import { labelsOf } from '../engine/labels.ts';
 import { routeTo } from './client-route.ts';
+import { withOwnResources } from './copy-resources.ts';
+import { requireFreeSubnets } from './copy-subnets.ts';
 import { inspectNetwork } from './node-network.ts';
 import { containerOf } from './project.ts';
+import { uniqueProjectName } from './project-state.ts';
 
 /** Tries it in a container that has no network. */
 async function canChangeFirewalls(engine: Docker): Promise<boolean> {
@@ -44,7 +48,11 @@ export async function checkCompose(
     }
     what = 'Compose project';
     const engine = await reachEngine();
-    const { project, call, roles, nodes, clientsUse, whyNotJoined } = resolveCompose(system, options);
+    const { project, call, definition, roles, nodes, clientsUse, whyNotJoined } = resolveCompose(system, options);
+    if (call !== undefined && definition !== undefined) {
+      const copy = withOwnResources(readConfig(call, definition.profiles, uniqueProjectName()), definition.share);
+      await requireFreeSubnets(engine, copy, project);
+    }
     const absent = whyNotJoined ? `is running, but ${whyNotJoined}` : 'is not running';
     found(`'${project}' ${call ? `${absent}: a run starts a copy` : 'is running: a run joins it'}`, true);
     what = 'nodes';

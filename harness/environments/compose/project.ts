@@ -12,10 +12,13 @@ import type { ComposeNode } from '../../config/compose-roles.ts';
 import { composeLabels } from '../../config/compose-services.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { identify, send } from '../../support/process-table.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
 import { isOwnerAlive } from '../engine/labels.ts';
 import { withCopiedBindMounts } from './copy-bind-mounts.ts';
 import { buildImages, withCopyImages } from './copy-images.ts';
 import { withOwnResources } from './copy-resources.ts';
+import { requireFreeSubnets } from './copy-subnets.ts';
+import { describeFailedServices } from './failed-services.ts';
 import { currentEngine, projectStateFiles, readState, StateFile, uniqueProjectName } from './project-state.ts';
 import { release } from './release.ts';
 
@@ -24,7 +27,7 @@ const maxErrorLength = 16_384;
 
 interface UpOptions {
   readonly definition: Definition;
-  readonly store: string;
+  readonly plan: Pick<ClusterPlan, 'storeDirectory' | 'runDirectory' | 'system'>;
   readonly signal: AbortSignal;
   notify(line: string): void;
   readonly reconfigure: ((config: Config) => Promise<Config>) | undefined;
@@ -35,6 +38,8 @@ export class Project {
   readonly file: StateFile;
   readonly #engine: Docker;
   readonly #cluster: string;
+  /** The name of the user's project. */
+  readonly #original: string;
   readonly #watchdog: ChildProcess;
 
   /** @throws UsageError if another run has joined the project */
@@ -43,6 +48,7 @@ export class Project {
       throw new UsageError(`another run is injecting faults into the Compose project '${project}': wait until it ends`);
     this.#engine = engine;
     this.#cluster = cluster;
+    this.#original = project;
     this.name = call === undefined ? project : uniqueProjectName();
     this.file = new StateFile(cluster, this.name, call !== undefined);
     this.#watchdog = spawn(process.execPath, [watchdog, this.file.path], {
@@ -59,10 +65,12 @@ export class Project {
   }
 
   /** Starts a copy. `reconfigure` sees its containers before they start. */
-  async up({ definition, store, signal, notify, reconfigure }: UpOptions): Promise<void> {
+  async up({ definition, plan, signal, notify, reconfigure }: UpOptions): Promise<void> {
     const { call, profiles, builds, share } = definition;
     const engine = this.#engine;
     const own = withOwnResources(readConfig(call, profiles, this.name), share);
+    await requireFreeSubnets(engine, own, this.#original);
+    const store = plan.storeDirectory;
     const copying = { engine, project: this.name, cluster: this.#cluster, share, store, signal, notify };
     let config = withCopyImages(await withCopiedBindMounts(own, copying), this.name, builds);
     const compose = (args: readonly string[], onLine?: (line: string) => void) =>
@@ -76,7 +84,12 @@ export class Project {
       await compose([...up, '--no-start']);
       config = await reconfigure(config);
     }
-    await compose([...up, '--detach']);
+    await compose([...up, '--detach']).catch(async (error: Error) => {
+      if (signal.aborted) throw error;
+      // Compose's own error must not be lost if the engine cannot provide a log.
+      const failed = await describeFailedServices(engine, this.name, error.message, plan).catch(() => []);
+      throw failed.length === 0 ? error : new EnvironmentError([error.message, ...failed].join('\n'), { cause: error });
+    });
   }
 
   /**

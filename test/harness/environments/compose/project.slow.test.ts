@@ -332,6 +332,28 @@ describe('Compose', () => {
   );
 });
 
+test('refuses a copy whose fixed subnet is taken, until the project is down', async () => {
+  const subnet = `10.213.${randomBytes(1).readUInt8()}.0/24`;
+  write(
+    { services: { store: node }, networks: { default: { ipam: { config: [{ subnet }] } } } },
+    { file: 'compose.yaml', project: own },
+  );
+  await up();
+  await expect(start()).rejects.toThrow(/fixed subnet .* overlaps .*'docker compose down', or set compose\.join/);
+  expect(await resourcesOf(startedName())).toEqual([]);
+  await cleanUps.pop()!();
+  await serves(await start(), 'store1');
+});
+
+test('shows the log of a service that exits while another waits for it', async () => {
+  const program = '/usr/local/bin/node';
+  const migrate = { image, entrypoint: [program, '-e', 'console.error("no such table"); process.exit(7)'] };
+  const store = { ...node, depends_on: { migrate: { condition: 'service_completed_successfully' } } };
+  write({ services: { store, migrate } });
+  await expect(start()).rejects.toThrow(/could not start .*'migrate' exited with code 7; .*no such table/s);
+  expect(await resourcesOf(startedName())).toEqual([]);
+});
+
 test('joins a project by its labels, and restores it after a stop or a SIGKILL', async () => {
   write({ services: { store: { ...node, deploy: { replicas: 2 } } } }, { project: own });
   await up();
