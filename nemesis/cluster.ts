@@ -166,12 +166,15 @@ export interface Stalls {
   waitingMs(node: NodeName): Promise<number>;
 }
 
-/** The result of a restart: `away` if the node is down or paused, `silent` if it is running but not ready in time. */
-export type Restart = 'serves' | 'silent' | 'away' | 'unchanged';
+/**
+ * The result of a restart: `away` if the node is down or paused, `silent` if it is running but not ready in time, and
+ * `started` if the caller must wait for it, because it may need the system's `repair` first.
+ */
+export type Restart = 'serves' | 'silent' | 'away' | 'unchanged' | 'started';
 
 /** For runs with two sets of options. A node that is down switches options when it is next started. */
 export interface Upgrades {
-  /** Stops the node gracefully, starts it with the new options, and waits until it is ready. */
+  /** Stops the node gracefully, starts it with the new options, and waits until it is ready, unless it has a `repair`. */
   upgrade(node: NodeName): Promise<Restart>;
   /** Restarts an upgraded node with the old options. */
   downgrade(node: NodeName): Promise<Restart>;

@@ -9,6 +9,7 @@
  */
 
 import type { FaultRecorder } from './actions/recording.ts';
+import type { RepairGate } from './actions/repair-gate.ts';
 import { waitForLine } from './actions/wait-for-line.ts';
 import type { Cluster, DiskUse, Miss, NodeName } from './cluster.ts';
 import { confirmHit, missed, missedLeader, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
@@ -18,6 +19,7 @@ import { diskUsers, nodesOfTarget, susceptibleNodes } from './faults/disk-users.
 import { severalGroups } from './faults/targets.ts';
 import { type HealResult, healAll } from './heal-all.ts';
 import type { Journal } from './journal.ts';
+import { isOwnFault } from './parse-nemesis.ts';
 import { hasQuorum, type Loss, lossOf } from './quorum.ts';
 import { between, pick, type RandomSource, stream } from './random.ts';
 import { reachGoal } from './reach-goal.ts';
@@ -25,7 +27,6 @@ import type { Turn } from './schedule.ts';
 import { type Draw, shuffledChoices } from './shuffled-choices.ts';
 import { Timeline } from './timeline.ts';
 import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger } from './trigger.ts';
-import { timeAroundRepairs, untilRepaired } from './until-repaired.ts';
 
 export interface NemesisOptions {
   readonly cluster: Cluster;
@@ -64,8 +65,8 @@ export interface NemesisOptions {
   readonly untilServed?: Stage['untilServed'];
   /** The same, until each replica has applied what any has applied so far. */
   readonly untilCaughtUp?: Stage['untilCaughtUp'];
-  /** Whether the system's `repair` is in flight, which delays the faults. Absent if it has none. */
-  readonly isRepairing?: (() => boolean) | undefined;
+  /** That of `cluster`, if the system has a `repair`. */
+  readonly repairGate?: RepairGate | undefined;
   /** Repeats the faults that lack evidence after the schedule. */
   readonly makeUp?: MakeUp | undefined;
   /** Waits for a node whose disk has space again, and resolves to true if it stays unready. */
@@ -309,14 +310,15 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, solo }: Turn): Promise
   await sleepUntil(context, fromMs);
   const needed = diskUseToObserve(track);
   if (needed !== undefined) fromMs += await findSusceptible(track, needed, solo);
-  const isDelayed = context.isRepairing?.() === true;
-  if (isDelayed) fromMs += await untilRepaired(context, context.timeline.endMs);
+  if (context.repairGate !== undefined) await context.repairGate.untilRepaired();
+  const isDelayed = context.repairGate !== undefined && context.time.nowMs() > fromMs + restMs;
+  if (isDelayed) fromMs = context.time.nowMs();
   // A busy host can oversleep the whole turn.
   const isMissed = solo && context.time.nowMs() >= fromMs + forMs;
   const untilMs = Math.min(context.timeline.endMs, (isMissed ? context.time.nowMs() : fromMs) + forMs);
   const target = await findTarget(track, solo, untilMs);
   if (target === undefined) track.skipped++;
-  else track.evidence.push(await injectAndHold(track, target, { untilMs, solo }));
+  else track.evidence.push(await runInjection(track, target, { untilMs, solo }));
   if (isDelayed && !solo) track.restUntilMs = context.time.nowMs() + fault.timing.gapMs[0];
 }
 
@@ -385,9 +387,9 @@ async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn
     if (line === undefined) break;
     hasFired = true;
     // A later injection would no longer follow its line.
-    if (context.isRepairing?.()) {
+    if (context.repairGate?.isRepairing) {
       track.skipped++;
-      await untilRepaired(context, lastLineMs());
+      await context.repairGate.untilRepaired();
       continue;
     }
     const waitedMs = time.nowMs() - armedMs;
@@ -404,7 +406,7 @@ async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn
     }
     const untilMs = Math.min(timeline.endMs, time.nowMs() + lengthMs);
     const triggered = { ...track, context: { ...context, cluster } };
-    track.evidence.push(await injectAndHold(triggered, target, { untilMs, solo: false, firing }));
+    track.evidence.push(await runInjection(triggered, target, { untilMs, solo: false, firing }));
     await sleepUntil(context, Math.min(lastLineMs(), time.nowMs() + between(random, ...gapMs)));
   }
   if (!hasFired && !signal.aborted) context.note(missedTriggerNote, { fault: fault.name, pattern });
@@ -475,11 +477,21 @@ async function runningNodes({ nodes, processes }: Cluster): Promise<readonly Nod
   return nodes.filter((_, index) => states[index] === 'running');
 }
 
-async function injectAndHold(
-  track: FaultTrack,
-  target: Json,
-  { untilMs, solo, firing }: { readonly untilMs: number; readonly solo: boolean; readonly firing?: Firing },
-): Promise<Injection> {
+interface Hold {
+  readonly untilMs: number;
+  readonly solo: boolean;
+  readonly firing?: Firing;
+}
+
+function runInjection(track: FaultTrack, target: Json, hold: Hold): Promise<Injection> {
+  const { fault, context } = track;
+  const injection = (): Promise<Injection> => injectAndHold(track, target, hold);
+  // A walk lasts for the rest of the run, and heals between its episodes.
+  if (context.repairGate === undefined || fault.drives !== undefined) return injection();
+  return context.repairGate.inject(injection, !isOwnFault(fault.name));
+}
+
+async function injectAndHold(track: FaultTrack, target: Json, { untilMs, solo, firing }: Hold): Promise<Injection> {
   const { fault, context } = track;
   const { cluster, time, signal, note, journal, watchLoad, varyLoad, hadLeader, logs, steps, timeline } = context;
   const { needsRestart, untilServed, untilCaughtUp } = context;
@@ -500,7 +512,7 @@ async function injectAndHold(
   const mayExtendRun = goal !== undefined && track.evidence.length === 0 && !solo && firing === undefined;
   if (mayExtendRun) timeline.extend();
   const lengths = { turnMs: untilMs - startedAtMs, overtimeMs: timeline.endMs - untilMs };
-  const stage: Stage = { cluster, time: timeAroundRepairs(context), signal, hadLeader, ...hooks, ...lengths };
+  const stage: Stage = { cluster, time, signal, hadLeader, ...hooks, ...lengths };
   // A walk changes the cluster faster than a fault can be measured, so only the solo turns count.
   const hasWalk = context.walk !== undefined;
   const isDuringWalk = hasWalk && !solo && track.isExercised;
@@ -534,7 +546,7 @@ async function injectAndHold(
   if (check !== undefined) inject = await unlessBypassed(inject, check);
   const endedAtMs = time.nowMs();
   note(`${fault.name}-stop`, { target });
-  const heal = await healUntilProven(fault, target, { ...stage, time });
+  const heal = await healUntilProven(fault, target, stage);
   note(`${fault.name}-stop`, { target, evidence: evidenceAsJson(heal) });
   if (waitedMs > 0) track.restUntilMs = time.nowMs() + Math.max(fault.timing.gapMs[0], waitedMs / 4);
   return { startedAtMs, endedAtMs, healedAtMs: time.nowMs(), target, inject, heal };

@@ -21,5 +21,5 @@ export const layers: Readonly<Record<string, string>> = {
   'checkers/properties':
     'catalogue.ts applications sessions locks|queues|counters|sets|registers|listings|watches common',
   nemesis:
-    'nemesis.ts|mixture.ts parse-nemesis.ts walk scenarios confirm-hit.ts|heal-all.ts|minority.ts|quorum.ts|schedule.ts|fault-length.ts reach-goal.ts|timeline.ts|until-repaired.ts faults actions fault.ts shuffled-choices.ts random.ts|journal.ts trigger.ts|step.ts|fault-list.ts|capability.ts cluster.ts|defined.ts',
+    'nemesis.ts|mixture.ts parse-nemesis.ts walk scenarios confirm-hit.ts|heal-all.ts|minority.ts|quorum.ts|schedule.ts|fault-length.ts reach-goal.ts|timeline.ts faults actions fault.ts shuffled-choices.ts random.ts|journal.ts trigger.ts|step.ts|fault-list.ts|capability.ts cluster.ts|defined.ts',
 };

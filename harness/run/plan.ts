@@ -44,6 +44,7 @@ import { requirementOf, withProgressBound } from './availability/needs.ts';
 import { companionPlans } from './companions/plans.ts';
 import { atSpeed, requireSpeed } from './planning/at-speed.ts';
 import { isolationFor, withGuaranteesOf } from './planning/checks.ts';
+import { requireStepFeatures } from './planning/step-needs.ts';
 
 export type { RunPlan, RunRequest };
 
@@ -108,6 +109,7 @@ export function plan(request: RunRequest): RunPlan {
   const { system: configured, ...resolved } = environment.resolve?.(served, options, request.nemesis) ?? {
     system: served,
   };
+  if (request.nemesis !== 'none') requireStepFeatures(environment, configured);
   const scope = resolved.compose !== undefined && resolved.compose.olderData === undefined ? '' : prefix;
   const { topology, stdio } = configured;
   const workload = fitted ?? stdioWorkload(request.workload, configured, options);

@@ -1,4 +1,5 @@
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
+import type { RepairGate } from '../../nemesis/actions/repair-gate.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
@@ -137,8 +138,10 @@ export class RunState {
   recoveryTimeout: RecoveryTimeout | undefined;
   /** Set if the load ended because the cluster stopped serving: the kinds of operation that had stopped. */
   unserved: readonly string[] | undefined;
-  /** The next fault waits while this is true. */
-  isRepairing = false;
+  /** Set when the load starts, if the system has a `repair`. */
+  repairGate: RepairGate | undefined;
+  /** Ends the faults and the load early. */
+  endLoad: (() => void) | undefined;
   /** By the end of the recovery. */
   hasCrashed = false;
 

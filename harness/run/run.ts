@@ -11,7 +11,7 @@ import { finalPhase } from './phases/final-phase.ts';
 import { healRemaining } from './phases/heal-journal.ts';
 import { prepareLoad } from './phases/prepare-load.ts';
 import { recover } from './phases/recover.ts';
-import { repairerOf } from './phases/repair.ts';
+import { repairAfterLoad } from './phases/repair.ts';
 import { mayResumeLoad, resumeLoad } from './phases/resume-load.ts';
 import { inspectStart } from './phases/separate-copies.ts';
 import { start, waitUntilReady } from './phases/start.ts';
@@ -44,16 +44,15 @@ async function runPhases(options: RunOptions): Promise<UncheckedRun> {
     const statuses = await waitUntilReady(state);
     if (statuses !== undefined) {
       await prepareLoad(state, statuses);
-      const repairer = repairerOf(state);
       try {
-        repairer?.beginLoad();
         await driver.load(state);
       } finally {
-        repairer?.endLoad();
         await healRemaining(state);
       }
       if (driver.afterLoad !== undefined && !state.endsEarly) await driver.afterLoad(state);
-      if (!state.endsEarly) await recover(state, repairer);
+      const { steps } = state.running;
+      if (steps?.repairable.length && !state.endsEarly) await repairAfterLoad(state, steps);
+      if (!state.endsEarly) await recover(state);
       shareClusterState(state);
       await Promise.all([state, ...checkedCompanions(state)].map(finishWorkload));
       for (const { activeClients } of [state, ...state.companions]) await activeClients.close();

@@ -284,7 +284,7 @@ const schema = z.object({
   /** How long after the load weak replicas agreed, if they had been seen to differ. */
   convergenceMs: z.number().optional(),
   minorityTest: minorityTest.optional(),
-  /** One list for each time that the system was repaired. */
+  /** One list for each time that the system was repaired. Absent if it has no `repair`. */
   repairs: list(list(nodeRepair)).optional(),
   crashes: list(crash),
   /** The verdict decides which of these are crashes too. */

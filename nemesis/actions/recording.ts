@@ -6,6 +6,7 @@ import type { Firing, RecordedTrigger } from '../trigger.ts';
 import { type Action, type ActionKind, actionKinds, definitionOf, victimOf } from './action.ts';
 import { basicFaultOf } from './basic-fault.ts';
 import type { ActionRecorder, CapabilityMethod, CapabilityName } from './definition.ts';
+import type { RepairGate } from './repair-gate.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: must match the parameters of every capability method
 type Method = (...args: any[]) => unknown;
@@ -68,12 +69,12 @@ export interface Recording {
   clusterOf(actor: Actor): Cluster;
   /** All actions so far, ordered by start time. Those still active end at the current time. */
   actions(): readonly Action[];
-  /** The number of actions so far, or undefined while one of them waits to be healed. */
-  healedCount(): number | undefined;
+  /** How often an action that impairs nodes has started or ended. Undefined while one waits to be healed. */
+  changeCount(): number | undefined;
 }
 
 /** `nowMs` counts from the start of the fault phase. */
-export function record(cluster: Cluster, nowMs: () => number): Recording {
+export function record(cluster: Cluster, nowMs: () => number, gate?: RepairGate): Recording {
   const log = new ActionLog(nowMs);
   function clusterOf({ fault, firing, stepNow }: Actor): Cluster {
     const triggerAt = firing && log.fire(firing);
@@ -85,21 +86,25 @@ export function record(cluster: Cluster, nowMs: () => number): Recording {
         ...(step && { step }),
       };
     };
-    return recordingCluster(cluster, (kind) => log.of(kind, originAt));
+    return recordingCluster(cluster, (kind) => log.of(kind, originAt), gate);
   }
-  return { cluster: clusterOf({}), clusterOf, actions: () => log.actions(), healedCount: () => log.healedCount() };
+  return { cluster: clusterOf({}), clusterOf, actions: () => log.actions(), changeCount: () => log.changeCount() };
 }
 
 type Origin = Pick<Action, 'fault' | 'trigger' | 'step'>;
 
 type RecorderOf = (kind: ActionKind) => ActionRecorder<Action>;
 
-function recordingCluster(cluster: Cluster, recorderOf: RecorderOf): Cluster {
+function recordingCluster(cluster: Cluster, recorderOf: RecorderOf, gate: RepairGate | undefined): Cluster {
   const { networkObstacle: _network, killObstacle, pauseObstacle, hits, ...rest } = cluster;
   const { nodes, links, clients, leader: _, roles, groups, activity, addressOf, ...capabilities } = rest;
   const names = [...recordedMethods, ...Object.keys(readOnlyMethods)] as readonly CapabilityMethod[];
   const wrap = (use: CapabilityMethod, method: Method): Method => {
     if (use in readOnlyMethods) return method;
+    const call = recording(use, method);
+    return gate === undefined ? call : (...args) => gate.act(async () => call(...args));
+  };
+  const recording = (use: CapabilityMethod, method: Method): Method => {
     const recorded = withRecording(use, method, recorderOf);
     if (use !== 'processes.start') return recorded;
     // A node may survive its full disk. Starting it then does nothing, so it must not be recorded as a restart.
@@ -219,8 +224,10 @@ class ActionLog {
     return this.#actions.some((action) => action.untilMs === openEnded && predicate(action));
   }
 
-  healedCount(): number | undefined {
-    return this.#isActive(awaitsHealing) ? undefined : this.#actions.length;
+  changeCount(): number | undefined {
+    if (this.#isActive(awaitsHealing)) return undefined;
+    const impairing = this.#actions.filter(({ kind }) => definitionOf(kind).impairs !== 'nothing');
+    return impairing.length + impairing.filter(({ untilMs }) => untilMs !== openEnded).length;
   }
 
   actions(): readonly Action[] {
@@ -234,7 +241,7 @@ class ActionLog {
 /** The others may last for the rest of a run, as an upgrade or the absence of a spare node does. */
 function awaitsHealing({ kind }: Action): boolean {
   const { impairs = 'targets' } = definitionOf(kind);
-  return impairs === 'targets' || impairs === 'all nodes';
+  return ['targets', 'all nodes', 'permanently'].includes(impairs);
 }
 
 /** Merges link actions that differ only in their links. */

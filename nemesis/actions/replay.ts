@@ -24,6 +24,8 @@ export interface ReplayOptions extends TriggerOptions {
   retarget?: ((starting: readonly Action[], active: readonly Action[]) => Promise<readonly Action[]>) | undefined;
   /** Called before the replay waits for its next action, with the active ones. It may move `time` in either direction. */
   beforeWait?: ((untilMs: number, active: readonly Action[]) => Promise<void>) | undefined;
+  /** Waits for the system's `repair`. The remaining actions are postponed by as much as `time` advances meanwhile. */
+  untilRepaired?: (() => Promise<void>) | undefined;
   /** See `NemesisOptions`. */
   recorderOf?(fault: string): FaultRecorder;
   /** Called when an action starts and when it ends. `firing` is the line that it has waited for. */
@@ -36,8 +38,9 @@ export interface ReplayOptions extends TriggerOptions {
 
 /** Resolves when the replay has finished. Actions that are still active are left to `healAll`. */
 export async function replayActions(options: ReplayOptions): Promise<void> {
-  const { time, retarget, beforeWait, note, signal } = options;
+  const { time, retarget, beforeWait, untilRepaired, note, signal } = options;
   const startMs = time.nowMs();
+  let lateMs = 0;
   const work: Promise<void>[] = [];
   let active: readonly Action[] = [];
   // An action ends on the nodes where it began.
@@ -61,7 +64,12 @@ export async function replayActions(options: ReplayOptions): Promise<void> {
       for (const transition of transitions(actions)) {
         if (transition.ms >= untilMs) break;
         if (beforeWait !== undefined && firing === undefined) await beforeWait(transition.ms, active);
-        await time.sleep(Math.max(0, startMs + transition.ms - time.nowMs()), signal);
+        await time.sleep(Math.max(0, startMs + lateMs + transition.ms - time.nowMs()), signal);
+        if (untilRepaired !== undefined) {
+          const dueMs = time.nowMs();
+          await untilRepaired();
+          lateMs += time.nowMs() - dueMs;
+        }
         const starting = [...transition.started, ...transition.instants];
         if (retarget !== undefined && firing === undefined && starting.length > 0 && !signal.aborted)
           for (const [at, action] of (await retarget(starting, active)).entries())

@@ -41,7 +41,7 @@ export const admin = (): Fault<AdminTarget> => ({
 });
 
 /** A user's timeout may be minutes, and must not delay Ctrl-C. Stopping the cluster then ends the command. */
-export const untilAborted = (command: Promise<string>, signal: AbortSignal): Promise<string> =>
+export const untilAborted = <Result>(command: Promise<Result>, signal: AbortSignal): Promise<Result> =>
   new Promise((resolve, reject) => {
     const abort = (): void => reject(new Error('the run ended first'));
     if (signal.aborted) abort();

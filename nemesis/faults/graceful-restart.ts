@@ -12,7 +12,7 @@ import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
 
 /** As with `docker stop`. */
 export const usualGraceMs = 10_000;
-const readyTimeoutMs = 60_000;
+export const readyTimeoutMs = 60_000;
 const readyPollMs = 50;
 
 export const gracefulRestart = (only?: TargetSet): Fault<KillTarget> => ({

@@ -6,6 +6,7 @@
 import { capabilityOf } from '../capability.ts';
 import type { NodeName, Upgrades } from '../cluster.ts';
 import { type Evidence, type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
+import { readyTimeoutMs, untilReady } from './graceful-restart.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
 
@@ -29,16 +30,14 @@ export const upgrade = (only?: TargetSet): Fault<UpgradeTarget> => ({
 });
 
 /** Like an operator, stops the rollout when a node does not come back. */
-async function roll(
-  { cluster, signal }: Stage,
-  nodes: readonly NodeName[],
-  direction: keyof Upgrades,
-): Promise<Evidence> {
+async function roll(stage: Stage, nodes: readonly NodeName[], direction: keyof Upgrades): Promise<Evidence> {
+  const { cluster, signal } = stage;
   const options = direction === 'upgrade' ? 'the new options' : 'the old options';
   const serving: NodeName[] = [];
   for (const node of nodes) {
     if (signal.aborted && direction === 'upgrade') break;
-    const outcome = await capabilityOf(cluster, 'upgrades')[direction](node);
+    let outcome = await capabilityOf(cluster, 'upgrades')[direction](node);
+    if (outcome === 'started') outcome = (await untilReady(stage, node, readyTimeoutMs)) ? 'serves' : 'silent';
     if (outcome === 'silent')
       return unproven(`${node} did not become ready with ${options}`, { serving, silent: node });
     if (outcome === 'serves') serving.push(node);

@@ -29,7 +29,7 @@ export interface Operator {
   withTlsFiles<Result>(tls: Tls, use: (paths: Tls) => Promise<Result>): Promise<Result>;
   /** `signal` kills the command. */
   run(command: HostCommand, signal: AbortSignal): Promise<CommandResult>;
-  /** Only if the nodes run in faultline's containers. */
+  /** Only if the nodes run in containers. */
   readonly containerOf?: ((node: string) => NodeContainer) | undefined;
   /** Aborted when the cluster is stopped. */
   readonly stopped: AbortSignal;

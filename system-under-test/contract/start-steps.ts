@@ -8,8 +8,6 @@ export interface StepContext {
   on(node: string): OperatorContext;
   /** The steps that earlier attempts completed. They are not repeated, because a step such as an init works only once. */
   readonly completed: Set<string>;
-  /** Throws if no further step may begin. */
-  readonly beforeStep?: (() => void) | undefined;
 }
 
 /** The harness calls each of these again until it succeeds. `nodes` are those of the cluster, or of the role. */
@@ -22,7 +20,14 @@ export interface StartSteps {
   repair?: NodeSteps;
 }
 
-export type NodeSteps = (node: string, nodes: readonly StartedNode[], context: StepContext) => Promise<void>;
+/** What only some environments offer to a step. */
+export type StepFeature = 'command' | 'inContainer' | 'addresses';
+
+export interface NodeSteps {
+  (node: string, nodes: readonly StartedNode[], context: StepContext): Promise<void>;
+  /** `place` is that of the step in the system's definition. */
+  readonly needs?: readonly { readonly feature: StepFeature; readonly place: string }[];
+}
 
 /** The values that the steps of a run have saved. A client process has its own system, which needs a copy. */
 export interface SavedSecrets {

@@ -28,6 +28,8 @@ export interface EnvironmentDescriptor {
   /** The field of a system that describes its cluster. Absent if nodes are started from `start` or `roles`. */
   readonly field?: keyof System;
   readonly hostsStdioNodes?: true;
+  /** It supports the commands with `inContainer`. */
+  readonly runsInContainers?: true;
   /** It supports `ClusterPlan.intercept`, which races need. */
   readonly intercepts?: true;
   /** The system's own commands inject all faults, so the harness has no proxies, and `system check` does not apply. */

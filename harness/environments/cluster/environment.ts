@@ -211,8 +211,9 @@ export interface RunningSteps {
   readonly unfinished: string | undefined;
   /** The nodes that have a `repair`. */
   readonly repairable: readonly string[];
-  /** Makes one attempt. See `StepContext` for the other parameters. */
-  repair(node: string, completed: Set<string>, beforeStep: () => void): Promise<void>;
+  isDown(node: string): boolean;
+  /** Makes one attempt. See `StepContext` for `completed`. */
+  repair(node: string, completed: Set<string>): Promise<void>;
 }
 
 export interface Traffic {

@@ -22,9 +22,11 @@ const minServiceTimeoutMs = 90_000;
 export interface StepRunner {
   /** Makes one attempt, with its own connections. */
   bootstrap(steps: (context: StepContext) => Promise<void>, completed: Set<string>): Promise<void>;
+  /** Supplies the `nodes` of later steps. `spares` are not among those of other nodes. */
+  describeNodes(describe: (node: NodeName) => StartedNode, spares?: readonly NodeName[]): void;
   /** The `afterStart` of these nodes waits until they are released. */
   hold(nodes: readonly NodeName[]): void;
-  release(nodes: readonly StartedNode[], spares?: readonly StartedNode[]): void;
+  release(nodes: readonly NodeName[]): void;
   /** Why the node's `afterStart` has not succeeded yet. Undefined once it has. */
   failureOf(node: NodeName): Error | undefined;
 }
@@ -55,6 +57,8 @@ export async function startInOrder(options: StartOrderOptions): Promise<void> {
   const { topology } = system;
   // A node with a member id of its own can wait outside the cluster. Any other starts when it is added.
   const first = system.members?.nameOf === undefined ? firstMembersOf(options.plan) : nodes;
+  const spares = nodes.filter((node) => !first.includes(node));
+  options.steps.describeNodes(options.describe, spares);
   if (topology === undefined) return startTogether(options, [{ ...system, nodes: first, isNeeded: false }]);
   const { roles, onceRoles = [], startOrder = roles.map(({ name }) => [name]) } = topology;
   for (const [at, names] of startOrder.entries()) {
@@ -81,15 +85,15 @@ async function startTogether(options: StartOrderOptions, members: readonly Membe
   for (const node of needed) await untilNodeReady(options, node);
 }
 
-async function runSteps(options: StartOrderOptions, { nodes, bootstrap, afterStart, repair }: Member): Promise<void> {
+async function runSteps(options: StartOrderOptions, { nodes, bootstrap, afterStart }: Member): Promise<void> {
   const { steps, describe } = options;
   const completed = new Set<string>();
   if (bootstrap !== undefined)
     await retry(options, nodes, `the bootstrap of ${nodes.join(', ')} failed`, () =>
       steps.bootstrap((context) => bootstrap(nodes.map(describe), context), completed),
     );
-  if ((afterStart ?? repair) === undefined) return;
-  steps.release(nodes.map(describe), options.plan.spares?.map(describe));
+  if (afterStart === undefined) return;
+  steps.release(nodes);
   for (const node of nodes)
     await retry(options, [node], `afterStart failed on ${node}`, async () => {
       const failure = steps.failureOf(node);

@@ -8,6 +8,7 @@ import { mkdirSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import type { NodeContainer } from '../../../system-under-test/contract/operator.ts';
 import type { Database } from '../../../system-under-test/contract/role-state.ts';
 import { type Endpoint, type Role, routesOf, serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import { addressBookOf } from '../../client/address-book.ts';
@@ -39,6 +40,7 @@ import { notInAll, type SkipReason, type TracerSuspicion } from '../cluster/trac
 import { NodeControl } from '../control/node-control.ts';
 import { imageExists } from '../engine/base-image.ts';
 import { buildImage, ensureImage, engine as reachEngine } from '../engine/image.ts';
+import { runInContainer } from '../engine/run-in-container.ts';
 import { connectionCapability } from '../network/proxy-control.ts';
 import { SupervisedClients } from '../processes/supervised-clients.ts';
 import { unwatchedNotes } from '../services/unwatched.ts';
@@ -143,7 +145,19 @@ class ComposeCluster implements RunningCluster {
       state: (node) => this.#nodes.get(node).state,
       restartWithoutData: rejectDataAccess,
       wipe: rejectDataAccess,
+      containerOf: (node) => this.#forCommands(node),
     });
+    this.#control.steps.describeNodes((node) => this.#nodes.describe(node));
+  }
+
+  #forCommands(node: NodeName): NodeContainer {
+    const { inspection } = this.#nodes.get(node);
+    const { User: user } = (this.#traced.originals.get(node) ?? inspection).Config;
+    const container = this.#engine.getContainer(inspection.Id);
+    return {
+      variables: { host: '127.0.0.1', port: this.#nodes.portOf(node) ?? 0, tls: {} },
+      run: (command, signal) => runInContainer(container, user, { ...command, directory: undefined }, signal),
+    };
   }
 
   start(): Promise<void> {

@@ -8,6 +8,7 @@ export const compose: EnvironmentDescriptor = {
   summary: 'your Compose project',
   intercepts: true,
   nodes: 'existing',
+  runsInContainers: true,
   field: 'compose',
   resolve(system, options, nemesis) {
     const project = resolveCompose(system, options, nemesis);

@@ -6,7 +6,13 @@ import type { Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
-import { type Role, roleOf, type StartedNode, type Topology } from '../../../system-under-test/contract/topology.ts';
+import {
+  type Endpoint,
+  type Role,
+  roleOf,
+  type StartedNode,
+  type Topology,
+} from '../../../system-under-test/contract/topology.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels, tcpPorts } from '../../config/compose-services.ts';
 import { files } from '../../store/names.ts';
@@ -49,6 +55,8 @@ export class ProjectNodes {
   readonly #options: ProjectNodesOptions;
   readonly #containers = new Map<NodeName, NodeContainer>();
   readonly #ports = new Map<NodeName, number>();
+  /** A step may name a node that is down. */
+  readonly #lastEndpoints = new Map<NodeName, Endpoint | undefined>();
   readonly #completed = new Set<NodeName>();
   /** For nodes that have been restarted: the longest time that they were seen to run before an exit. */
   readonly #longestAttemptsMs = new Map<NodeName, number>();
@@ -348,7 +356,8 @@ export class ProjectNodes {
 
   /** Peers get the container's name, which Docker's DNS resolves, because its address may change. */
   describe(name: NodeName): StartedNode {
-    const { endpoint, inspection } = this.get(name);
+    const { endpoint = this.#lastEndpoints.get(name), inspection } = this.get(name);
+    this.#lastEndpoints.set(name, endpoint);
     const { nodes } = this.#options.compose;
     const planned = nodes.find((node) => node.name === name);
     const { service } = defined(planned, 'every attached node is in the plan');

@@ -1,4 +1,5 @@
 /** Runs a system's `bootstrap`, its `afterStart` whenever a node has started, and its `repair` on request. */
+import { isIPv6 } from 'node:net';
 import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
 import {
   type NodeSteps,
@@ -7,7 +8,7 @@ import {
   StepMistake,
 } from '../../../system-under-test/contract/start-steps.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { roleOf, type StartedNode } from '../../../system-under-test/contract/topology.ts';
+import { type Endpoint, roleOf, type StartedNode } from '../../../system-under-test/contract/topology.ts';
 import { defined } from '../../support/defined.ts';
 import { sleep } from '../../support/time.ts';
 import { defaultReadyTimeoutMs, type RunningSteps } from '../cluster/environment.ts';
@@ -32,8 +33,9 @@ export class StartStepRunner implements StepRunner, RunningSteps {
   readonly #context: StepRunnerContext;
   /** The nodes whose first start must wait for the bootstrap. */
   readonly #held = new Set<NodeName>();
-  readonly #groups = new Map<NodeName, readonly StartedNode[]>();
   readonly #pending = new Map<NodeName, Pending>();
+  #describe: ((node: NodeName) => StartedNode) | undefined;
+  #spares: readonly NodeName[] = [];
   #hasRunBootstrap = false;
 
   constructor(context: StepRunnerContext) {
@@ -51,7 +53,11 @@ export class StartStepRunner implements StepRunner, RunningSteps {
   }
 
   #attemptFor(node: NodeName, steps: NodeSteps, completed: Set<string>): Promise<void> {
-    return this.#attempt((context) => steps(node, this.#groups.get(node) ?? [], context), completed);
+    const { system, nodes } = this.#context;
+    const describe = defined(this.#describe, 'each environment describes its nodes when it starts');
+    const all = roleOf(system.topology, node)?.nodes ?? nodes;
+    const group = all.filter((other) => other === node || !this.#spares.includes(other));
+    return this.#attempt((context) => steps(node, group.map(describe), context), completed);
   }
 
   #stepsOf(node: NodeName): StartSteps {
@@ -63,21 +69,27 @@ export class StartStepRunner implements StepRunner, RunningSteps {
     return this.#context.nodes.filter((node) => this.#stepsOf(node).repair !== undefined);
   }
 
-  repair(node: NodeName, completed: Set<string>, beforeStep: () => void): Promise<void> {
-    const repair = defined(this.#stepsOf(node).repair, 'the node is repairable');
-    return this.#attemptFor(node, (_, group, context) => repair(node, group, { ...context, beforeStep }), completed);
+  isDown(node: NodeName): boolean {
+    return this.#context.state(node) === 'gone';
+  }
+
+  repair(node: NodeName, completed: Set<string>): Promise<void> {
+    return this.#attemptFor(node, defined(this.#stepsOf(node).repair, 'the node is repairable'), completed);
+  }
+
+  describeNodes(describe: (node: NodeName) => StartedNode, spares: readonly NodeName[] = []): void {
+    this.#describe = describe;
+    this.#spares = spares;
   }
 
   hold(nodes: readonly NodeName[]): void {
     for (const node of nodes) this.#held.add(node);
   }
 
-  release(group: readonly StartedNode[], spares: readonly StartedNode[] = []): void {
-    for (const spare of spares) this.#groups.set(spare.name, [...group, spare]);
-    for (const { name } of group) {
-      this.#held.delete(name);
-      this.#groups.set(name, group);
-      this.started(name);
+  release(nodes: readonly NodeName[]): void {
+    for (const node of nodes) {
+      this.#held.delete(node);
+      this.started(node);
     }
   }
 
@@ -125,3 +137,11 @@ export class StartStepRunner implements StepRunner, RunningSteps {
     }
   }
 }
+
+/** For a node that faultline has not started, so that only its client port is known. */
+export const runningNode = (name: NodeName, { host, port }: Endpoint): StartedNode => ({
+  name,
+  host,
+  port,
+  address: `${isIPv6(host) ? `[${host}]` : host}:${port}`,
+});

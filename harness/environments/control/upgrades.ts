@@ -3,6 +3,7 @@
 import type { HitObserver, NodeName, ProcessState, Restart, Upgrades } from '../../../nemesis/cluster.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
+import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { defaultReadyTimeoutMs } from '../cluster/environment.ts';
 
@@ -11,7 +12,7 @@ const statusTimeoutMs = 1000;
 
 export interface UpgradeContext {
   readonly time: Time;
-  readonly readyWithinMs: number | undefined;
+  readonly system: System;
   /** The upgraded nodes. The environment consults this set when it starts a node. */
   readonly upgraded: Set<NodeName>;
   state(node: NodeName): ProcessState;
@@ -21,9 +22,10 @@ export interface UpgradeContext {
   restart(node: NodeName): Promise<void>;
 }
 
-export function upgradesOf({ time, readyWithinMs, upgraded, state, status, restart }: UpgradeContext): Upgrades {
+export function upgradesOf({ time, system, upgraded, state, status, restart }: UpgradeContext): Upgrades {
   async function untilServing(node: NodeName): Promise<Restart> {
-    const deadlineNs = time.nowNs() + (readyWithinMs ?? defaultReadyTimeoutMs) * nsPerMs;
+    if (state(node) === 'running' && (roleOf(system.topology, node) ?? system).repair !== undefined) return 'started';
+    const deadlineNs = time.nowNs() + (system.processes?.readyWithinMs ?? defaultReadyTimeoutMs) * nsPerMs;
     while ((await status(node, statusTimeoutMs)) === undefined) {
       if (state(node) !== 'running') return 'away';
       if (time.nowNs() >= deadlineNs) return 'silent';

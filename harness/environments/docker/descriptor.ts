@@ -16,6 +16,7 @@ export const docker: EnvironmentDescriptor = {
     'slow-cpu': 'use a Docker engine that can limit CPUs',
   },
   nodes: 'containers',
+  runsInContainers: true,
   offers: ({ processes }) => processes !== undefined,
   prepare: async ({ system }, notify, signal) =>
     (await import('./images.ts')).prepareImages(await reachEngine(), system, notify, signal),

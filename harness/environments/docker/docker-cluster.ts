@@ -28,6 +28,7 @@ import type { SkipReason } from '../cluster/tracing.ts';
 import { DamagedNodes, whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { removeRunResources } from '../engine/remove-resources.ts';
+import { runInContainer } from '../engine/run-in-container.ts';
 import { ContainerTracers } from '../engine/tracers.ts';
 import { unwatchedNotes } from '../services/unwatched.ts';
 import type { EngineCapabilities } from './engine-capabilities.ts';
@@ -45,7 +46,6 @@ import { Hosts } from './parts/hosts.ts';
 import { networkCapabilities, usesProxies } from './parts/links.ts';
 import { mayUse, privilegesFor } from './parts/may-use.ts';
 import { NodeProcesses } from './parts/processes.ts';
-import { runInContainer } from './run-in-container.ts';
 import { portWarning } from './user-image.ts';
 
 const readyCheckTimeoutMs = 2000;

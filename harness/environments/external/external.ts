@@ -32,6 +32,7 @@ import { sleep, type Time } from '../../support/time.ts';
 import type { ClusterPlan, Environment, RunningCluster, RunningSteps } from '../cluster/environment.ts';
 import { startOrStop } from '../cluster/start-or-stop.ts';
 import { NodeControl } from '../control/node-control.ts';
+import { runningNode } from '../control/start-steps.ts';
 import { acceptsConnections } from '../processes/node-process.ts';
 import { SupervisedClients } from '../processes/supervised-clients.ts';
 
@@ -101,6 +102,7 @@ class ExternalCluster implements RunningCluster {
       restartWithoutData: rejectDataAccess,
       wipe: rejectDataAccess,
     });
+    this.#control.steps.describeNodes((node) => runningNode(node, defined(addressOf(node), 'each node has a URL')));
   }
 
   async start(): Promise<void> {

@@ -25,6 +25,7 @@ import { type NodeLog, tailOf } from '../cluster/node-log.ts';
 import { startOrStop } from '../cluster/start-or-stop.ts';
 import { FaultJournal } from '../control/fault-journal.ts';
 import { NodeControl } from '../control/node-control.ts';
+import { runningNode } from '../control/start-steps.ts';
 import { connectionCapability } from '../network/proxy-control.ts';
 import { SupervisedClients } from '../processes/supervised-clients.ts';
 import { Host, obstacleOf } from './host.ts';
@@ -86,6 +87,9 @@ class SshCluster implements RunningCluster {
       restartWithoutData: rejectDataAccess,
       wipe: rejectDataAccess,
     });
+    this.#control.steps.describeNodes((node) =>
+      runningNode(node, { host: this.#hostOf(node).address, port: this.#settings.port }),
+    );
   }
 
   start(): Promise<void> {

@@ -63,7 +63,7 @@ export function periodsOf(load: Interval, input: PeriodInput): Period[] {
     ...crashes.map(({ node, atNs }) => ({ fromNs: atNs, toNs: never, nodes: [node], links: [] })),
   ];
   const faultChanges = endsOf(disturbances);
-  disturbances.push(...timesWithoutProcess(input));
+  disturbances.push(...timesUntilRepaired(disturbances, facts), ...timesWithoutProcess(input));
   const changes = [...endsOf(disturbances)].sort((a, b) => a - b);
   const bounds = [load.fromNs, ...changes.filter((ns) => ns > load.fromNs && ns < load.toNs), load.toNs];
   const periods = bounds.slice(1).map((toNs, at): Period => {
@@ -97,6 +97,20 @@ function withoutIdleBounds(periods: readonly Period[], faultChanges: ReadonlySet
     else kept[kept.length - 1] = { ...last, toNs: period.toNs };
   }
   return kept;
+}
+
+/** The effect of a fault lasts until the system's `repair` has succeeded on all nodes. */
+function timesUntilRepaired(disturbances: readonly Disturbance[], { repairs }: RunFacts): Disturbance[] {
+  if (repairs === undefined) return [];
+  const ends = repairs
+    .filter((all) => all.every(({ succeeded }) => succeeded))
+    .map((all) => Math.max(...all.map(({ toNs }) => toNs)));
+  return disturbances.map(({ toNs, nodes, links }) => ({
+    fromNs: toNs,
+    toNs: ends.find((ns) => ns > toNs) ?? never,
+    nodes,
+    links,
+  }));
 }
 
 /** An exit before the load belongs to a service that runs once. The starts of some services are not recorded. */

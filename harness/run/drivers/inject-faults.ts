@@ -33,13 +33,15 @@ export interface FaultControl extends ServiceControl {
 }
 
 /** What faults act on. It records their actions in the schedule. */
-export function stageOf({ options, running, recorder, activeRecording: recording }: RunState, stop: AbortSignal) {
+export function stageOf(state: RunState, stop: AbortSignal) {
+  const { options, running, recorder, activeRecording: recording, repairGate } = state;
   const { time, isVirtualTime } = options.environment;
   return {
     cluster: recording.cluster,
     time: faultTime(time),
     note: (f: string, value: Json) => recorder.note(f, value as Value),
     signal: stop,
+    repairGate,
     earlyMs: isVirtualTime ? 0 : earlyLineMs,
     logs: logsOf(options, running),
     recorderOf: (fault: string) => recording.recorderOf(fault),
@@ -84,7 +86,6 @@ export function injectFaults(
     ...serviceWaits(state, running, { stop, idle, endLoad }),
     makeUp: overtime && makeUpOf(state),
     needsRestart: mayRestart ? needsRestart : undefined,
-    isRepairing: running.steps?.repairable.length ? () => state.isRepairing : undefined,
     varyLoad: varied?.vary,
     acknowledgedWrites: () => clients.acknowledgedWrites,
     hadLeader: state.observations.statusLog.leaders.length > 0,

@@ -67,6 +67,7 @@ export async function applyLoad(state: RunState, given: Load): Promise<void> {
   const stopEarly = onViolation ? AbortSignal.any([onViolation, found.signal]) : onFound;
   const broken = new AbortController();
   const decided = new AbortController();
+  state.endLoad = () => decided.abort();
   const early = AbortSignal.any([signal, broken.signal, decided.signal, ...(stopEarly ? [stopEarly] : [])]);
   const stopLoad = AbortSignal.any([early, loadOver.signal]);
   const stopFaults = AbortSignal.any([early, clientsFailed.signal]);

@@ -30,14 +30,13 @@ export function progressLimits({ progressBound, isVirtualTime, options }: RunSta
 }
 
 /** The operations of the test, which starts at `endNs`. */
-export function progressLoad({ options }: RunState, { healthyMs, servedMs }: ProgressLimits, endNs: number): Generator {
-  const { system, nodes, workload, seed, rate } = options.plan;
+export function progressLoad(state: RunState, { healthyMs, servedMs }: ProgressLimits, endNs: number): Generator {
+  const { system, nodes, workload, seed, rate } = state.options.plan;
   const more = forLaterPhase(workload, workload.load('m', clientNodes(system.topology, nodes)));
-  const lastNs = endNs + (healthyMs + preparationMs + servedMs) * nsPerMs;
+  // A repair may delay the test, which ends the load in any case.
+  const lastNs = state.repairGate ? Infinity : endNs + (healthyMs + preparationMs + servedMs) * nsPerMs;
   return until(lastNs, withChance(randomFrom(seed, 'majority'), stagger(rate, more)));
 }
-
-const repairPollMs = 50;
 
 interface MinorityPlan {
   /** The end of the load with faults. */
@@ -58,7 +57,6 @@ export async function loseMinority(
   const { running, activeClients: clients } = state;
   await sleep(time, Math.max(0, endNs - time.nowNs()) / nsPerMs, stop);
   if (stop.aborted) return undefined;
-  const healthyByNs = time.nowNs() + limits.healthyMs * nsPerMs;
   // Check this first: the next election could bring back a node that was unable to rejoin by itself.
   const ready = await untilReady({
     running,
@@ -77,7 +75,6 @@ export async function loseMinority(
     );
     return undefined;
   }
-  while (state.isRepairing && time.nowNs() < healthyByNs && !stop.aborted) await sleep(time, repairPollMs, stop);
   return await testProgress({
     cluster: state.activeRecording.recorderOf(progressTestFault).cluster,
     time,

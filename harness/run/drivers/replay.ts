@@ -25,8 +25,7 @@ export function replayDriver(schedule: Schedule): Driver {
         limitMs: plan.timeLimitMs,
         operations: (endNs) =>
           playbackGenerator({ operations, adapt, beganNs: environment.time.nowNs(), endNs, roles }),
-        faults: ({ stop }) =>
-          playActions(played, { ...stageOf(state, stop), isRepairing: () => state.isRepairing }, roles),
+        faults: ({ stop }) => playActions(played, stageOf(state, stop), roles),
         delayMs: () => roles?.clock.delayMs ?? 0,
       });
     },

@@ -32,7 +32,7 @@ export function observationsOf(
     lateRecoveryMs: lateRecoveryMsOf(state),
     convergenceMs: observations.convergenceMs,
     minorityTest: observations.minorityTest,
-    ...(observations.repairs.length > 0 && { repairs: structuredClone(observations.repairs) }),
+    ...(running?.steps?.repairable.length && { repairs: structuredClone(observations.repairs) }),
     crashes,
     exitsUnderFaults,
     assertions: running?.assertions?.().results ?? [],

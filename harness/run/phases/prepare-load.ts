@@ -16,6 +16,7 @@ import { loggingPowerLosses } from '../violation/power-log.ts';
 import { leaderIn, serverIn } from './readiness.ts';
 import { watchCpuWaits } from './recover.ts';
 import { RecoveryTimeout } from './recovery-timeout.ts';
+import { repairGateOf } from './repair.ts';
 import { setUp, setUpLimitMs } from './set-up.ts';
 
 export async function prepareLoad(state: RunState, statuses: Statuses): Promise<void> {
@@ -48,6 +49,7 @@ export async function prepareLoad(state: RunState, statuses: Statuses): Promise<
   for (const { options, observations, activeClients } of checked)
     observations.report('old-data', await findOldData(options.plan, activeClients, server));
   state.phase('load');
+  state.repairGate = repairGateOf(state);
   state.recording = recordingOf(state, leader);
   shareClusterState(state);
 }
@@ -73,7 +75,8 @@ function clientsOf(state: RunState): Clients {
 }
 
 /** Records all client operations and faults as a schedule, whose time starts now. */
-function recordingOf({ options, running, isVirtualTime }: RunState, leader: string | undefined): ScheduleRecording {
+function recordingOf(state: RunState, leader: string | undefined): ScheduleRecording {
+  const { options, running, isVirtualTime, repairGate } = state;
   const { plan, driver, environment, violationRecorder, watchesLeader } = options;
   const { time } = environment;
   const cluster = violationRecorder
@@ -81,5 +84,6 @@ function recordingOf({ options, running, isVirtualTime }: RunState, leader: stri
     : running.cluster;
   const recordsActionLeaders = !isVirtualTime || watchesLeader === true;
   const spares = sparesOf(plan, driver.replayed);
-  return new ScheduleRecording({ plan, cluster, leader, time, recordsActionLeaders, after: driver.ending, spares });
+  const after = driver.ending;
+  return new ScheduleRecording({ plan, cluster, leader, time, recordsActionLeaders, after, spares, repairGate });
 }

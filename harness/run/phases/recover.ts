@@ -10,26 +10,14 @@ import { lostTimeIn } from '../verdict/host-load.ts';
 import { uncomparedReplicas } from '../verdict/replicas.ts';
 import type { WaitOptions } from './readiness.ts';
 import { withoutStatus } from './readiness.ts';
-import type { Repairer } from './repair.ts';
 
-/** The last repair is part of this phase, so it counts towards the time of the recovery. */
-export async function recover(state: RunState, repairer: Repairer | undefined): Promise<void> {
+export async function recover(state: RunState): Promise<void> {
   state.phase('recover');
   const fromNs = state.nowNs;
-  await (repairer?.isDueAfterLoad ? recoverWithRepair(state, repairer) : waitForNodes(state));
+  await waitForNodes(state);
   if (state.observations.recoveredNs === undefined || state.hasCrashed) return;
   await untilStartsFinish(state);
   await untilCompared(state, fromNs);
-}
-
-async function recoverWithRepair(state: RunState, repairer: Repairer): Promise<void> {
-  const { observations, progressBound } = state;
-  // Only statuses from during the repair can prove that the nodes were down until the bound.
-  await Promise.all([repairer.repairAfterLoad(), progressBound && waitForNodes(state)]);
-  if (observations.has('slow-recovery', 'heal-failed')) return;
-  // The repair may have changed the nodes since then.
-  observations.recoveredNs = undefined;
-  if (!state.endsEarly) await waitForNodes(state);
 }
 
 async function waitForNodes(state: RunState): Promise<void> {

@@ -5,15 +5,13 @@ import type { Finding, VerdictRecord } from '../../store/run-record.ts';
 import { excusing } from './conclude.ts';
 import { isWitness } from './finding-kinds.ts';
 import type { RecordedRun } from './recorded-run.ts';
-import { overlappedRepair } from './repairs.ts';
 import { replicasChecker } from './witnesses.ts';
 
 export const ofInstruments = ['inaccuracy', 'obstruction', 'distortion'] as const;
 
-export function unlessFromInstrument(recordedRun: RecordedRun, findings: readonly Finding[]): Finding[] {
-  const { run, observations } = recordedRun;
+export function unlessFromInstrument({ run, observations }: RecordedRun, findings: readonly Finding[]): Finding[] {
   // An obstruction can have no control run, since that would have to drop the guard.
-  const cause = incidentIn(observations, 'obstruction', 'distortion')?.what ?? overlappedRepair(recordedRun);
+  const cause = incidentIn(observations, 'obstruction', 'distortion')?.what;
   if (cause !== undefined) return excusing(cause, findings);
   // To a node, fast clocks look like a slow machine, which can cause an outage, a lost lease or a watchdog's exit.
   const { timeDependent } = observations.guarantees;

@@ -22,7 +22,6 @@ import { crashesIn, infrastructureErrorIn } from './crashes.ts';
 import { failingRequests } from './failing-requests.ts';
 import { overlongLease, stuckLock } from './leases.ts';
 import { hasActionIn, phaseOf, type RecordedRun, requestTimeoutOf, whyNotRecovered } from './recorded-run.ts';
-import { slowRepair } from './repairs.ts';
 import { divergenceIn } from './replicas.ts';
 import { type StillFailing, stillFailingIn } from './resumed-load.ts';
 import { overloadDuring, type Suspicion } from './suspicion.ts';
@@ -57,7 +56,6 @@ export function checkProgress(
     ...missed.map((outage) => suspicionOf(outage, recordedRun)),
     ...afterFaults(recordedRun),
     ...boundAfterLoad(recordedRun, lastPeriod),
-    ...slowRepair(recordedRun),
   ];
   const failure = suspicions.find(({ doubt }) => doubt === undefined)?.failure;
   if (failure !== undefined)

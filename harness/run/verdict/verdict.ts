@@ -174,7 +174,7 @@ const repairedNote = "the system was repaired by its 'repair' step, so this does
 function notesOf({ run, observations, workload }: RecordedRun, { verdict }: VerdictRecord): string[] {
   const { notes, incidents, statuses } = observations;
   return [
-    ...(verdict === 'pass' && observations.repairs !== undefined ? [repairedNote] : []),
+    ...(verdict === 'pass' && observations.repairs?.length ? [repairedNote] : []),
     ...notes.filter(({ showWith }) => showWith?.includes(verdict) ?? true).map(({ text }) => text),
     ...incidents.filter(({ kind }) => kind === 'old-data').map(({ what }) => what),
     ...(observations.hasLoadSamples ? divergenceNotes(statuses) : []),

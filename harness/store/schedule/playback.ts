@@ -1,6 +1,7 @@
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
 import type { Action } from '../../../nemesis/actions/action.ts';
+import type { RepairGate } from '../../../nemesis/actions/repair-gate.ts';
 import { isPossible, type ReplayOptions, replayActions } from '../../../nemesis/actions/replay.ts';
 import type { Cluster } from '../../../nemesis/cluster.ts';
 import type { Json, Time } from '../../../nemesis/fault.ts';
@@ -80,8 +81,8 @@ interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'reco
   readonly time: Time;
   readonly note: (f: string, value: Json) => void;
   readonly signal: AbortSignal;
-  /** See `NemesisOptions`. Only a replay with `roles` can wait; a simulated one repeats the recorded waits. */
-  readonly isRepairing?: () => boolean;
+  /** See `NemesisOptions`. */
+  readonly repairGate?: RepairGate | undefined;
 }
 
 /** The fields of an action that are no part of its target. */
@@ -93,7 +94,7 @@ export async function playActions(
   stage: PlaybackContext,
   roles?: RoleTracker,
 ): Promise<NemesisReport> {
-  const { cluster, signal, isRepairing } = stage;
+  const { cluster, signal, repairGate } = stage;
   const time = roles?.clock ?? stage.time;
   const hits = new ReplayHits(cluster);
   const observing = hits.observeLinks(actions, roles);
@@ -117,12 +118,10 @@ export async function playActions(
       time,
       actions: roles?.actions ?? actions,
       untilMs: endedMs,
-      retarget:
-        roles &&
-        (async (starting, active) => {
-          if (isRepairing?.()) await roles.clock.holdUntil(() => !isRepairing(), Number.POSITIVE_INFINITY, signal);
-          return roles.retarget(starting, active, signal);
-        }),
+      untilRepaired:
+        repairGate &&
+        (() => roles?.clock.holdUntil(() => !repairGate.isRepairing, Infinity, signal) ?? repairGate.untilRepaired()),
+      retarget: roles && ((starting, active) => roles.retarget(starting, active, signal)),
       beforeWait: roles && ((untilMs, active) => roles.followElections(untilMs, active, signal)),
       retargetTriggered: roles && ((injection) => roles.retargetTriggered(injection, signal)),
       onMissedTrigger: (missed) => stage.note(missedTriggerNote, missed),

@@ -6,6 +6,7 @@ import {
   record,
   toNanosecond,
 } from '../../../nemesis/actions/recording.ts';
+import type { RepairGate } from '../../../nemesis/actions/repair-gate.ts';
 import type { Cluster } from '../../../nemesis/cluster.ts';
 import { withoutDurations } from '../../../nemesis/fault-length.ts';
 import { severalGroups } from '../../../nemesis/faults/targets.ts';
@@ -31,6 +32,7 @@ export interface ScheduleRecordingOptions {
   readonly after?: FinalPhases | undefined;
   /** The nodes that are not members at the start. */
   readonly spares?: readonly string[] | undefined;
+  readonly repairGate?: RepairGate | undefined;
 }
 
 /** Records a run as a schedule, from the start of its load. */
@@ -58,6 +60,7 @@ export class ScheduleRecording {
     recordsActionLeaders,
     after = allFinalPhases,
     spares = [],
+    repairGate,
   }: ScheduleRecordingOptions) {
     this.#spares = spares;
     const beganNs = time.nowNs();
@@ -70,7 +73,7 @@ export class ScheduleRecording {
     };
     this.leader = leader;
     this.#nowMs = () => (time.nowNs() - beganNs) / nsPerMs;
-    this.#actions = record(cluster, this.#nowMs);
+    this.#actions = record(cluster, this.#nowMs, repairGate);
     this.#leaders = leader === undefined ? [] : [{ node: leader, atMs: 0, untilMs: 0 }];
     this.#sightings = recordsActionLeaders ? [...this.#leaders] : undefined;
   }
@@ -80,9 +83,9 @@ export class ScheduleRecording {
     return this.#withLeaders(this.#actions.cluster);
   }
 
-  /** See `Recording.healedCount`. */
-  get healedCount(): number | undefined {
-    return this.#actions.healedCount();
+  /** See `Recording.changeCount`. */
+  get changeCount(): number | undefined {
+    return this.#actions.changeCount();
   }
 
   recorderOf(fault: string): FaultRecorder {

@@ -177,7 +177,8 @@ function commandStep(field: Field, step: Step, scope: ActionScope): Send {
 }
 
 function containerOf({ operator, node }: OperatorContext): NodeContainer {
-  if (operator?.containerOf === undefined) throw new StepMistake("'inContainer' needs the environment docker");
+  if (operator?.containerOf === undefined)
+    throw new StepMistake("'inContainer' needs the environment docker or compose");
   return operator.containerOf(node);
 }
 

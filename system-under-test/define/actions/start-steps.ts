@@ -1,7 +1,13 @@
 /** Compiles `bootstrap`, `afterStart` and `repair`, each of which is a list of steps or a function. */
 
 import type { Json } from '../../contract/json.ts';
-import { type NodeSteps, type StartSteps, type StepContext, StepMistake } from '../../contract/start-steps.ts';
+import {
+  type NodeSteps,
+  type StartSteps,
+  type StepContext,
+  type StepFeature,
+  StepMistake,
+} from '../../contract/start-steps.ts';
 import type { StartedNode } from '../../contract/topology.ts';
 import { type Compiler, namesInTemplates, responseVariables } from '../compiler.ts';
 import type { Bootstrap } from '../definition.ts';
@@ -107,10 +113,15 @@ export function compileStartSteps(
       return (setting) => named(async (node, nodes, { on }) => void (await perform(on(node), { nodes }, setting)));
     }
     const steps = compileList(field, declared, role);
-    return (setting) =>
-      named(async (node, nodes, context) => {
+    const needs = declared.flatMap((step, at) =>
+      featuresOf(step).map((feature) => ({ feature, place: compiler.placeOf([...field, at]) })),
+    );
+    return (setting) => {
+      const run: NodeSteps = async (node, nodes, context) => {
         for (const step of steps) await step.run(node, nodes, context, setting);
-      });
+      };
+      return named(Object.assign(run, { needs }));
+    };
   }
 
   return new Map(
@@ -122,6 +133,15 @@ export function compileStartSteps(
     }),
   );
 }
+
+/** In a step, only an entry of `nodes` has a field of this name. */
+const addressesInTemplate = /\{\{(?:(?!\}\}).)*\bnodes\b(?:(?!\}\}).)*\baddresses\b/;
+
+const featuresOf = (step: BootstrapStep): StepFeature[] => [
+  ...(step.inContainer ? (['inContainer'] as const) : []),
+  ...(step.command ? (['command'] as const) : []),
+  ...(addressesInTemplate.test(JSON.stringify(step)) ? (['addresses'] as const) : []),
+];
 
 const fieldOf = (role: string | undefined, name: string): Field =>
   role === undefined ? [name] : ['roles', role, name];
@@ -158,7 +178,6 @@ function compileStep(field: Field, given: BootstrapStep, scope: ActionScope): Co
     async run(node, started, context, setting) {
       const id = `${field.join('.')} ${node}`;
       if (context.completed.has(id)) return;
-      context.beforeStep?.();
       const nodes = started.map(({ address, ...others }) => ({ ...others, peer: address }));
       const subject = { node, nodes, peer: nodes.find(({ name }) => name === node)?.peer };
       const { response } = await perform(context.on(on === 'first' ? nodes[0]!.name : node), subject, setting);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { StartStepRunner } from '../../../harness/environments/control/start-steps.ts';
+import { runningNode, StartStepRunner } from '../../../harness/environments/control/start-steps.ts';
 
 const runnerOf = (system: object) =>
   new StartStepRunner({
@@ -25,6 +25,23 @@ test.each([{ bootstrap }, { topology: { roles: [{ bootstrap }] } }])(
 
 test('an afterStart that hangs gets a note', () => {
   const runner = runnerOf({ afterStart: () => new Promise(() => undefined) });
+  runner.describeNodes((name) => runningNode(name, { host: '127.0.0.1', port: 8000 }));
   runner.started('n1');
   expect(runner.notes).toEqual(['afterStart never succeeded after the last start of n1: it did not return']);
+});
+
+test('a repair gets the nodes of its role at their current addresses, without the spare ones', async () => {
+  const received: unknown[] = [];
+  const repair = async (_: string, nodes: readonly { address: string }[]) =>
+    void received.push(nodes.map(({ address }) => address));
+  const runner = runnerOf({ topology: { roles: [{ nodes: ['n1', 'n2', 'n3'], repair }, { nodes: ['db1'] }] } });
+  let port = 8000;
+  runner.describeNodes((name) => runningNode(name, { host: name === 'n1' ? '::1' : name, port }), ['n3']);
+  await runner.repair('n1', new Set());
+  port = 9000;
+  await runner.repair('n3', new Set());
+  expect(received).toEqual([
+    ['[::1]:8000', 'n2:8000'],
+    ['[::1]:9000', 'n2:9000', 'n3:9000'],
+  ]);
 });

@@ -91,7 +91,7 @@ export class NodeProcesses {
     if (plan.upgraded === undefined) return {};
     const upgrades = upgradesOf({
       time,
-      readyWithinMs: plan.system.processes?.readyWithinMs,
+      system: plan.system,
       upgraded: commands.upgraded,
       state: stateOf,
       status,

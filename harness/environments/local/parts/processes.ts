@@ -41,7 +41,7 @@ function upgradeCapability({ plan, time, nodes, control, upgraded }: ProcessFaul
   if (plan.upgraded === undefined) return {};
   const upgrades = upgradesOf({
     time,
-    readyWithinMs: plan.system.processes?.readyWithinMs,
+    system: plan.system,
     upgraded,
     state: (node) => nodes.state(node),
     status: (node, timeoutMs) => control.status(node, timeoutMs),

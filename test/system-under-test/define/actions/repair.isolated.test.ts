@@ -86,63 +86,84 @@ function repairsOf({ record, observations: { repairs = [] } }: Outcome) {
   }));
 }
 
+/** A short pause of the only node may leave the run thin. */
+function expectNoAccusation({ verdict }: Outcome): void {
+  expect(verdict.verdict, verdict.why).not.toBe('violation');
+  expect(verdict.doubts.filter((doubt) => doubt.class === 'suspect')).toEqual([]);
+}
+
+/** Each time that no action is active any more, a repair must follow before the next one begins. */
+function expectRepairsBetweenFaults(outcome: Outcome): void {
+  const { actions } = outcome.schedule!;
+  const repairs = repairsOf(outcome);
+  const overlaps = repairs.flatMap(({ fromMs, toMs }) =>
+    actions.filter(({ atMs, untilMs }) => atMs < toMs - 0.001 && untilMs > fromMs + 0.001),
+  );
+  expect(overlaps).toEqual([]);
+  const heals = actions.flatMap(({ atMs }) => {
+    const healedMs = Math.max(...actions.filter((other) => other.atMs < atMs).map(({ untilMs }) => untilMs));
+    return healedMs > 0 && healedMs < atMs ? [{ healedMs, atMs }] : [];
+  });
+  expect(heals.length).toBeGreaterThan(1);
+  const unrepaired = heals.filter(
+    ({ healedMs, atMs }) => !repairs.some(({ toMs, succeeded }) => succeeded && toMs > healedMs && toMs < atMs + 0.001),
+  );
+  expect(unrepaired).toEqual([]);
+}
+
 test.each(['kill', 'kill,pause', 'kill,pause,random-walk'])(
-  '%s waits for a slow repair, also in a replay',
+  '%s waits for a slow repair after each heal, also in a replay',
   async (nemesis) => {
-    const fields = { repair: [prepare(3000), rejoin] };
-    const original = await run(fields, nemesis, {}, '30s');
-    const replay = await run(fields, nemesis, { schedule: original.schedule! }, '30s');
+    const fields = { repair: [prepare(3000), rejoin], progress: { within: '2s' } };
+    const original = await run(fields, nemesis, {}, '40s');
+    const replay = await run(fields, nemesis, { schedule: original.schedule! }, '40s');
     for (const outcome of [original, replay]) {
-      const { actions } = outcome.schedule!;
-      const repairs = repairsOf(outcome);
-      expect(actions.some(({ atMs }) => atMs > repairs[0]!.toMs)).toBe(true);
-      for (const { fromMs, toMs } of repairs)
-        expect(actions.filter(({ atMs, untilMs }) => atMs < toMs && untilMs > fromMs)).toEqual([]);
+      expectRepairsBetweenFaults(outcome);
+      expectNoAccusation(outcome);
     }
   },
 );
 
-test('a fault during a step stops the repair, and a violation is then no proof', async () => {
-  const start = { command: [...command, 'forgets'], nodes: 1 };
-  const { schedule, verdict } = await run({ start }, 'kill,pause');
-  expect(verdict.verdict).toBe('violation');
+/** Replays a kill from 1 s to 2 s, and then a pause. */
+async function withPause(fields: object, atMs: number, untilMs: number) {
+  const { schedule } = await run({}, 'kill,pause');
   const [kill, pause] = ['kill', 'pause'].map((name) => schedule!.actions.find(({ kind }) => kind === name)!);
   const actions = [
     { ...kill!, atMs: 1000, untilMs: 2000 },
-    { ...pause!, atMs: 3000, untilMs: 3100 },
+    { ...pause!, atMs, untilMs },
   ];
-  const replay = await run({ start, repair: [prepare(2000), rejoin] }, 'kill,pause', {
-    schedule: { ...schedule!, actions },
-  });
-  expect(repairsOf(replay).map(({ succeeded }) => succeeded)).toEqual([false, true, true]);
-  expect(replay.verdict.verdict).toBe('undecided');
-  expect(replay.verdict.doubts[0]).toMatchObject({ kind: 'unproven-violation' });
-  expect(replay.verdict.why).toContain('during the repair of n1');
-});
-
-/** The node is killed until the end of the load, so only the last repair brings it back. */
-async function withLastRepair(fields: object) {
-  const { schedule } = await run();
-  const actions = [{ ...schedule!.actions[0]!, atMs: 9000, untilMs: 9900 }];
-  return run(fields, 'kill', { schedule: { ...schedule!, actions, endedMs: 10_000, progressTest: false } });
+  return run(fields, 'kill,pause', { schedule: { ...schedule!, actions } });
 }
 
-test('the recovery time includes the last repair', async () => {
-  const { verdict } = await withLastRepair({ repair: [prepare(12_000), rejoin], progress: { within: '20s' } });
-  expect(verdict.findings.filter((finding) => finding.verdict !== 'pass')).toEqual([]);
-  expect(verdict.availability?.recoveryMs).toBeGreaterThanOrEqual(12_000);
+test('a replayed fault that is due during a repair is postponed, and lost data remains a violation', async () => {
+  const start = { command: [...command, 'forgets'], nodes: 1 };
+  const replay = await withPause({ start, repair: [prepare(2000), rejoin] }, 2001, 2501);
+  const pause = replay.schedule!.actions.find(({ kind }) => kind === 'pause')!;
+  expect(pause.atMs).toBeCloseTo(repairsOf(replay)[0]!.toMs, 2);
+  expect(pause.untilMs - pause.atMs).toBeCloseTo(500, 2);
+  expect(replay.verdict.verdict).toBe('violation');
 });
 
-test('a node that the last repair brings back after the bound is a violation', async () => {
-  const { verdict } = await withLastRepair({ repair: [prepare(12_000), rejoin], progress: { within: '3s' } });
+test('a node is healthy only after its repair, however long that takes', async () => {
+  expectNoAccusation(await withPause({ repair: [prepare(6000), rejoin], progress: { within: '1s' } }, 2001, 2101));
+});
+
+test('a node that its repair does not bring back misses the bound', async () => {
+  const { verdict } = await run({ repair: [prepare(10)], progress: { within: '3s' } });
   expect(verdict.verdict).toBe('violation');
-  expect(verdict.why).toContain('n1 did not become ready within 3 s');
 });
 
-test('a last repair that exceeds the bound is only suspect if the node was ready in time', async () => {
-  const { verdict } = await withLastRepair({ repair: [rejoin, prepare(12_000)], progress: { within: '3s' } });
-  expect(verdict.verdict).toBe('undecided');
-  expect(verdict.doubts[0]).toMatchObject({ class: 'suspect', what: expect.stringContaining('with its repair') });
+test('no fault follows a repair that hangs', async () => {
+  const { verdict, schedule } = await run({ repair: [prepare(3_600_000)] });
+  expect(verdict.doubts[0]).toMatchObject({ class: 'suspect', kind: 'failed-repair' });
+  expect(schedule!.actions).toHaveLength(1);
+});
+
+test.each([
+  [{ command: ['rejoin'], inContainer: true }, /in the environment simulated, a step cannot run in a node's container/],
+  [{ command: ['rejoin'] }, /in the environment simulated, a step cannot be a command; send a request instead/],
+])('the step %j is refused before the run', async (step, message) => {
+  await expect(async () => run({ repair: [step] })).rejects.toThrow(message);
 });
 
 test('the timeline shows each repair', async () => {

@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import type { CommandResult, HostCommand } from '../../../system-under-test/contract/operator.ts';
-import { entriesOf } from '../engine/variables.ts';
+import { entriesOf } from './variables.ts';
 
 /** Like `docker exec`. The engine cannot kill such a command, so one that is aborted ends with the node. */
 export async function runInContainer(
