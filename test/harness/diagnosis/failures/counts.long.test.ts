@@ -132,10 +132,10 @@ test('lists all lost elements and all stale reads of a set', () => {
       const shows = (read: Step, element: unknown): boolean => (read.answer as unknown[]).includes(element);
       const reads = steps.flatMap((step, at) => (step.f === 'read' ? [at] : []));
       const adds = steps.flatMap((step, at) => (step.f === 'add' ? [at] : []));
-      /** The reads that must contain the element, because its addition or a read of it had completed. */
+      /** The reads that must contain the element, because its addition, or a read that may follow that, had completed. */
       const owed = (op: number): number[] => {
         const element = steps[op]!.value;
-        const known = [op, ...reads.filter((read) => shows(steps[read]!, element))];
+        const known = [op, ...reads.filter((read) => shows(steps[read]!, element) && !isBefore(steps, read, op))];
         return reads.filter((read) => known.some((one) => isBefore(steps, one, read)));
       };
       const missedBy = (op: number): number[] => owed(op).filter((read) => !shows(steps[read]!, steps[op]!.value));
