@@ -1,5 +1,7 @@
 /** The output of `faultline system check`, as text and as JSON. */
+
 import { promiseLines } from '../campaign/summary/promise-lines.ts';
+import { redactKnown } from '../config/known-secrets.ts';
 import type { PromiseResult } from '../report/overview/updates.ts';
 import type { Finding } from '../run/system-check/check-system.ts';
 import type { Gap } from '../run/system-check/gaps.ts';
@@ -22,10 +24,17 @@ function resultOf({ mistake, notTried }: Finding): keyof typeof marks {
 export const mistakesIn = (systems: readonly CheckedSystem[]): number =>
   systems.flatMap(({ findings }) => findings).filter(({ mistake }) => mistake !== undefined).length;
 
+/** It may quote a response. */
+function messageOf({ mistake, notTried, note }: Finding): string | undefined {
+  const message = mistake?.message ?? notTried ?? note;
+  return message && redactKnown(message, 'output');
+}
+
 export function findingText(finding: Finding): string {
-  const { shows, mistake, note, notTried } = finding;
-  const detail = (mistake && `${mistake.place}: ${mistake.message}`) ?? (notTried && `not tried: ${notTried}`) ?? note;
-  const lines = detail?.split('\n').map((line) => `    ${line}\n`) ?? [];
+  const { shows, mistake, notTried } = finding;
+  const prefix = (mistake && `${mistake.place}: `) ?? (notTried && 'not tried: ') ?? '';
+  const message = messageOf(finding);
+  const lines = message === undefined ? [] : (prefix + message).split('\n').map((line) => `    ${line}\n`);
   return `${marks[resultOf(finding)]}  ${shows}\n${lines.join('')}`;
 }
 
@@ -57,7 +66,7 @@ export const jsonOf = (systems: readonly CheckedSystem[], isInterrupted: boolean
       check: finding.shows,
       result: resultOf(finding),
       place: finding.mistake?.place,
-      message: finding.mistake?.message ?? finding.notTried ?? finding.note,
+      message: messageOf(finding),
     })),
     promises,
     notTried: gaps,

@@ -1,6 +1,9 @@
 /** Decides what is secret by its source: the environment is private, and the system file is public. */
 import querystring from 'node:querystring';
-import { minDistinctLength, minEmbeddedLength, type Secret } from '../../system-under-test/define/secret-values.ts';
+import { minDistinctLength, type Secret } from '../../system-under-test/define/secret-values.ts';
+
+/** Hiding a shorter value, such as a port or a switch, would protect nothing. */
+export const minLength = 6;
 
 /** A verdict reads these words in stored errors and logs, so hiding one could change it. */
 const reservedWord = new RegExp(
@@ -10,8 +13,8 @@ const reservedWord = new RegExp(
     '(?:corrupt|checksum|truncat|damage|malformed|shutting|exiting|assert|error|panick?|terminat|overflow)[a-z]{0,3}',
     'exception|critical|severe|warning|notice|thread|failed|called|internal|insufficient|memory|runtime|python',
     'node\\.js|v\\d+\\.\\d+\\.\\d+',
-    // The usual passwords of test databases are also words of faultline's messages.
-    'postgres|password|secret|faultline',
+    // These are the nodes' own addresses, and the usual passwords that are also words of faultline's messages.
+    'localhost|127\\.0\\.0\\.1|0\\.0\\.0\\.0|postgres|password|secret|faultline',
   ].join('|')})$`,
   'i',
 );
@@ -62,7 +65,7 @@ function credentialsIn(given: string, isGenerated: (word: string) => boolean): S
   ];
 }
 
-const canBeHidden = ([value]: Secret): boolean => value.length >= minEmbeddedLength && !reservedWord.test(value);
+const canBeHidden = ([value]: Secret): boolean => value.length >= minLength && !reservedWord.test(value);
 const isTokenWithDigit = (word: string): boolean => /\d/.test(word) && isToken(word);
 
 /** An export publishes the system file, so only the recognizable credentials in a variable that it sets are secret. */

@@ -21,7 +21,7 @@ export class RunSecrets implements SavedSecrets {
   constructor(given: Readonly<Record<string, string>>) {
     this.values = { ...given };
     owners.set(this.values, this);
-    for (const text of Object.values(given)) this.#hidden.addWithBase64(text);
+    for (const text of Object.values(given)) this.#hidden.add(text);
   }
 
   hideDerived(value: Json): void {
@@ -29,7 +29,7 @@ export class RunSecrets implements SavedSecrets {
     for (const text of [value].flat().filter((one) => typeof one === 'string')) {
       // A text that contains a known secret is redacted already.
       if (text.length < minEmbeddedLength || this.#hidden.spansIn(text).length > 0) continue;
-      if (this.#derived++ < maxDerived) this.#hidden.addWithBase64(text);
+      if (this.#derived++ < maxDerived) this.#hidden.add(text);
       else warnOnce(`expressions derived over ${maxDerived} values from secrets, and the later ones are not hidden`);
     }
   }
@@ -37,7 +37,7 @@ export class RunSecrets implements SavedSecrets {
   readonly save = (secrets: Readonly<Record<string, Json>>): void => {
     Object.assign(this.values, secrets);
     Object.assign(this.saved, secrets);
-    for (const text of stringsIn(secrets)) this.#hidden.addWithBase64(text);
+    for (const text of stringsIn(secrets)) this.#hidden.add(text);
   };
 
   readonly redact = (text: string): string => this.#hidden.redact(text);

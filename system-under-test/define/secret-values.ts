@@ -167,17 +167,12 @@ export class SecretValues {
     const value = given.trim();
     if (isTrivial(value)) return;
     this.#addSpelling(value, scope, value.length < (scope === 'own' ? minEmbeddedLength : minDistinctLength));
-    if (value.length < minEmbeddedLength) return;
+    const bytes = Buffer.from(value);
     // As in a binary column, and as Node.js prints a buffer, which it cuts off.
-    const bytes = Array.from(Buffer.from(value), (byte) => hex(byte, 2));
-    for (const form of [bytes.join(''), bytes.slice(0, maxPrintedBytes).join(' ')]) this.#addSpelling(form, scope);
-  }
-
-  /** Also finds the secret inside Base64, whatever was encoded before and after it. */
-  addWithBase64(given: string, scope: Scope = 'own'): void {
-    this.add(given, scope);
-    const bytes = Buffer.from(given.trim());
-    if (isTrivial(given.trim())) return;
+    const pairs = Array.from(bytes, (byte) => hex(byte, 2));
+    if (value.length >= minEmbeddedLength)
+      for (const form of [pairs.join(''), pairs.slice(0, maxPrintedBytes).join(' ')]) this.#addSpelling(form, scope);
+    // Inside Base64, whatever was encoded before and after it.
     for (const encoding of ['base64', 'base64url'] as const)
       for (const offset of [0, 1, 2]) {
         const encoded = Buffer.concat([Buffer.alloc(offset), bytes]).toString(encoding);
@@ -190,7 +185,7 @@ export class SecretValues {
   }
 
   addAll(secrets: readonly Secret[]): this {
-    for (const [value, scope] of secrets) this.addWithBase64(value, scope);
+    for (const [value, scope] of secrets) this.add(value, scope);
     return this;
   }
 

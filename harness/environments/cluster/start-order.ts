@@ -7,6 +7,7 @@ import { type Role, roleOf, type StartedNode } from '../../../system-under-test/
 import { HttpTransport } from '../../client/http-transport.ts';
 import { sendOnce } from '../../client/send-once.ts';
 import { whyNotReady } from '../../client/why-not-ready.ts';
+import { redactKnown } from '../../config/known-secrets.ts';
 import { files } from '../../store/names.ts';
 import { defined } from '../../support/defined.ts';
 import { EnvironmentError } from '../../support/errors.ts';
@@ -109,11 +110,12 @@ function untilNodeReady(options: StartOrderOptions, node: NodeName): Promise<voi
     const check = service && isReady ? isReady(node, options.describe(node), sendOnce) : options.isReady(node);
     if (!(await check)) throw new Error('its readiness check failed');
   }
-  function explain(): Promise<string | undefined> {
+  async function explain(): Promise<string | undefined> {
     const endpoint = options.describe(node);
     const address = { ...endpoint, ...(system.tls && { tls: system.tls }) };
     const transport = new HttpTransport(() => address, {}, system.connections);
-    return whyNotReady({ system, node, endpoint: address, transport, time: options.time });
+    const reason = await whyNotReady({ system, node, endpoint: address, transport, time: options.time });
+    return reason && redactKnown(reason, 'output');
   }
   return retry(options, [node], `${node} was not ready`, attempt, service ? undefined : explain);
 }

@@ -1,6 +1,7 @@
 import type { Health, NodeStatus, Statuses } from '../../../system-under-test/contract/health.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { statusTimeoutMs, whyNotReady } from '../../client/why-not-ready.ts';
+import { redactKnown } from '../../config/known-secrets.ts';
 import type { RunningCluster } from '../../environments/cluster/environment.ts';
 import { defined } from '../../support/defined.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
@@ -114,7 +115,7 @@ async function explainUnready(wait: WaitOptions, statuses: Statuses, within: str
     .map(([reason, nodes]) =>
       reason === undefined
         ? `${nodes.join(', ')} did not respond ${within}`
-        : `${nodes.join(', ')} did not become ready ${within}: ${reason}`,
+        : `${nodes.join(', ')} did not become ready ${within}: ${redactKnown(reason, 'output')}`,
     )
     .join('; ');
 }

@@ -7,7 +7,7 @@ import { credentialsInOutput, isSecretSetting } from '../../../system-under-test
 import type { Exchange } from '../../client/exchange.ts';
 import { environmentSecrets, hideOnTerminal } from '../../config/known-secrets.ts';
 import { declaredValues, secretsIn, secretsOfOption } from '../../config/secret-options.ts';
-import { secretsOfArgument, secretsOfDefined } from '../../config/secret-sources.ts';
+import { minLength, secretsOfArgument, secretsOfDefined } from '../../config/secret-sources.ts';
 import type { NodeStart, StoredExchange } from '../../store/violation-record.ts';
 import { observingSystem, startOf } from '../observe/observed-commands.ts';
 
@@ -58,7 +58,7 @@ export class Redactor {
     this.#publicNames = [system.name, ...names, ...declared.ordinary, ...chosen].join('\n');
     this.#given.addAll(secrets.flatMap(secretsOfOption));
     // Like a declared secret, a given one is hidden however short it is.
-    for (const secret of secretsIn(options)) if (!secret.includes('://')) this.#learned.addWithBase64(secret);
+    for (const secret of secretsIn(options)) if (!secret.includes('://')) this.#learned.add(secret);
   }
 
   /** Changes when it has learned a secret. */
@@ -82,12 +82,11 @@ export class Redactor {
   event(event: HistoryEvent): HistoryEvent {
     if (event.process === 'nemesis') return this.record(event);
     const show = (text: string): string => this.#operationValue(text, event.type === 'invoke');
-    const shown = { ...event };
-    for (const field of ['key', 'value', 'result'] as const)
-      if (stringsIn(event[field]).some((text) => show(text) !== text))
-        Object.assign(shown, { [field]: mapStrings(event[field], show) });
-    if (event.error !== undefined) shown.error = mapStrings(event.error, (text) => this.content(text, 'output'));
-    return shown;
+    const hide = (text: string): string => this.content(text, 'output');
+    const shown = event.error === undefined ? event : { ...event, error: mapStrings(event.error, hide) };
+    const { key, value, result } = event;
+    if (stringsIn([key, value, result]).every((text) => show(text) === text)) return shown;
+    return { ...shown, ...mapStrings<object>({ key, value, result }, show) };
   }
 
   /** Hides what the nodes were started with, in all strings of a value. `kind` is that of its text fields. */
@@ -148,7 +147,7 @@ export class Redactor {
    * has chosen is no secret.
    */
   #operationValue(text: string, isInvocation: boolean): string {
-    const hidden = this.#withoutKnown(text, 'own');
+    const hidden = text.length < minLength ? text : this.#withoutKnown(text, 'own');
     if (hidden !== text && !this.#shown.has(text))
       this.#shown.set(text, isInvocation ? text : hidden.replace('***', `***(${this.#shown.size + 1})`));
     return this.#shown.get(text) ?? text;
@@ -203,7 +202,7 @@ export class Redactor {
 
   #learn(credential: string): void {
     if (credential.length >= minDistinctLength && this.#learned.size < maxLearnedSpellings)
-      this.#learned.addWithBase64(credential);
+      this.#learned.add(credential);
   }
 }
 

@@ -12,7 +12,7 @@ const secretName = new RegExp(
 );
 /** A part of every such name, in any case. */
 const secretWord =
-  /pass|pwd|secret|token|auth|credential|signature|cookie|jwt|srf|pin\b|pin_|otp|cv[vc]|refresh|bearer|session[_-]?id|(?:recovery|backup|security)[_-]?code|(?:api|access|master|private|admin|client|app|session|signing|encryption|\bx[_-][\w-]{1,40})[_-]?key/gi;
+  /pass|pwd|secret|token|auth|credential|signature|cookie|jwt|srf|pin\b|pin_|otp|cv[vc]|refresh|bearer|session[_-]?id|(?:recovery|backup|security)[_-]?code|(?:api|access|master|private|admin|client|app|session|signing|encryption|\bx[_-][\w-]{1,40})[_-]?key/i;
 /** It describes a credential, as in `token_type` or `password.changedAt`. */
 const attributeName = new RegExp(
   [
@@ -96,19 +96,15 @@ const maxPrefixLength = 20;
 /** The same for a log or an error, where numbers are no credentials. Only the lines with a secret word are parsed. */
 export function credentialsInOutput(text: string): Span[] {
   const spans: Span[] = [];
-  for (let word = matchAt(secretWord, text, 0); word !== null; ) {
-    const start = text.lastIndexOf('\n', word.index) + 1;
-    const lineEnd = text.indexOf('\n', word.index);
-    // The value of a multipart form or of indented JSON is on later lines.
-    const end = lineEnd < 0 || text.length <= maxParsedLength ? text.length : lineEnd;
-    const part = text.slice(start, end);
+  // In a short text, the value of a multipart form or of indented JSON may be on later lines.
+  for (const { 0: part, index: start } of text.matchAll(text.length <= maxParsedLength ? /.+/gs : /[^\n]+/g)) {
+    if (!secretWord.test(part)) continue;
     const inPlainText = Array.from(part.matchAll(plainCredential), (match) => match.indices![1]!);
     for (const [from, to] of [...namedCredentialsIn(part), ...inPlainText]) {
       const name = part.slice(Math.max(0, from - maxPrefixLength), from);
       if (!isNumberOfLock(name, part.slice(from, to)) && !/^\d{1,9}$/.test(part.slice(from, to)))
         spans.push([start + from, start + to]);
     }
-    word = matchAt(secretWord, text, end);
   }
   return spans;
 }

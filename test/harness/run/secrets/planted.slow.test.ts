@@ -43,7 +43,7 @@ function systemWith({ variable, url, argument, option, unused, header, query, re
     summary: 'a register that repeats its secrets',
     secrets: ['TALK_DECLARED'],
     options: {
-      behavior: { summary: 'what a third write does', default: 'refuses', values: ['refuses', 'crashes'] },
+      behavior: { summary: 'how it fails', default: 'refuses', values: ['refuses', 'crashes', 'unready'] },
       password: { summary: 'a secret', default: unused, values: [unused, option] },
       passphrase: { summary: 'another secret', default: '1' },
     },
@@ -57,6 +57,7 @@ function systemWith({ variable, url, argument, option, unused, header, query, re
       },
       nodes: 1,
     },
+    status: { request: { path: '/status' } },
     headers: { authorization: `Bearer ${header}`, 'x-echo': [...response].reverse().join('') },
     operations: {
       read: { request: { path }, answers: [{ when: 'status = 200', ok: 'body.value' }] },
@@ -157,6 +158,14 @@ test('a crash, its JUnit file, its export and its kept test have no secret', { t
     const kept = await project.start('keep latest', ...project.options).ended;
     expect(kept.code, kept.stderr).toBe(0);
     expect((await project.start('test', ...project.options).ended).stdout).toContain('cannot use');
+    expect(project.leaks()).toEqual([]);
+  }),
+);
+
+test('the response of a node that is not ready has no secret', { timeout }, () =>
+  forSecrets(async (project) => {
+    const unready = `run ${load} --option behavior=unready --ready-within 20s`;
+    expect((await project.start(unready, ...project.options).ended).stdout).toMatch(/HTTP\s+500\s+\*{3}/);
     expect(project.leaks()).toEqual([]);
   }),
 );

@@ -24,6 +24,7 @@ await printSlowly();
 createServer(async (request, response) => {
   let body = '';
   for await (const chunk of request) body += chunk;
+  if (behavior === 'unready') return response.writeHead(500).end(everything.split(' ').reverse().join(' '));
   const [key] = request.url.split('?');
   if (request.method === 'PUT' && ++writes % 3 === 0) {
     if (behavior === 'crashes') throw new Error(`cannot use ${everything}`);
