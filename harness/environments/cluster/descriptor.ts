@@ -52,7 +52,7 @@ export interface EnvironmentDescriptor {
   readyTimeoutMs?(system: System): number;
   /** Identifies the cluster in the journal, so that `clean` heals no other. */
   addressesOf?(system: System): Promise<string[]>;
-  /** Downloads or builds what several runs of a plan would otherwise do at once. */
+  /** Downloads, builds or checks what several runs of a plan would otherwise do at once. */
   prepare?(plan: Pick<RunPlan, 'system' | 'upgraded'>, notify: Notify, signal?: AbortSignal): Promise<unknown>;
   /** The number of CPUs that the nodes share, if they may run in a virtual machine. */
   cores?(): Promise<number>;

@@ -8,6 +8,7 @@ export const local: EnvironmentDescriptor = {
   hostsStdioNodes: true,
   offers: ({ processes, stdio }) => (processes ?? stdio) !== undefined && processes?.image === undefined,
   create: async (notify) => (await import('./local.ts')).localEnvironment({ notify }),
+  prepare: async ({ system }) => (await import('./view/check-view.ts')).requireGuardedFiles(system),
   checkTools: async () => [
     await (await import('./tracer-choice.ts')).checkTracer(),
     await (await import('./choose-network.ts')).checkNamespaces(),

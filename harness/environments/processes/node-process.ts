@@ -212,8 +212,7 @@ export class NodeProcess {
     const child = this.#child;
     if (child?.pid === undefined || this.state === 'gone') return true;
     this.#expectedToExit = child;
-    const pids = this.#options.descendants?.(child.pid).map(({ pid }) => pid) ?? [];
-    this.#options.beforeEnd?.(pids);
+    const pids = this.#beforeEnd(child.pid);
     const killed = new AbortController();
     const over = terminateTree(child.pid, pids, graceMs, killed.signal);
     this.#gracePeriod = { child, over, killed };
@@ -275,6 +274,7 @@ export class NodeProcess {
     const child = this.#child;
     if (child !== undefined) {
       this.#expectedToExit = child;
+      if (child.pid !== undefined && !hasExited(child)) this.#beforeEnd(child.pid);
       if (terminate) await stopGracefully(child, () => child.kill('SIGTERM'), haltGraceMs);
       // Without a pipe to close, nothing asks the node to exit, so there is nothing to wait for.
       else await stopGracefully(child, () => child.stdin?.end(), child.stdin === null ? 0 : undefined);
@@ -328,12 +328,18 @@ export class NodeProcess {
     if (child.pid !== undefined && processState(child.pid) !== 'gone') {
       this.#expectedToExit = child;
       signal(child.pid, 'SIGSTOP'); // the scan takes time, in which the node would pass the step that a trigger aims at
-      const processes = this.#options.descendants?.(child.pid) ?? []; // record the children now, before they are orphaned
-      this.#options.beforeEnd?.(processes.map(({ pid }) => pid));
+      this.#beforeEnd(child.pid); // record the children now, before they are orphaned
       signal(child.pid, 'SIGKILL');
     }
     await this.#options.afterKill?.();
     await this.#waitForTreeExit(child);
+  }
+
+  /** Returns the processes of the tree. */
+  #beforeEnd(leader: number): number[] {
+    const pids = this.#options.descendants?.(leader).map(({ pid }) => pid) ?? [];
+    this.#options.beforeEnd?.(pids);
+    return pids;
   }
 
   /** Also waits for descendants, which may hold the node's ports. */

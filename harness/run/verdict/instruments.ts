@@ -1,4 +1,5 @@
 /** Excuses the violations that faultline's own instruments may have caused. */
+import { excused } from '../../../checkers/verdict.ts';
 import { isSuspect } from '../../store/doubts.ts';
 import { incidentIn } from '../../store/observations.ts';
 import type { Finding, VerdictRecord } from '../../store/run-record.ts';
@@ -22,14 +23,22 @@ export function unlessFromInstrument({ run, observations }: RecordedRun, finding
   );
 }
 
+/** Without a violation to excuse, as when every write fails, an obstruction is still the likely cause of a suspect. */
+export function namingObstruction({ observations }: RecordedRun, verdict: VerdictRecord): VerdictRecord {
+  const what = incidentIn(observations, 'obstruction')?.what;
+  if (what === undefined || !verdict.doubts.some(isSuspect) || verdict.why.includes(what)) return verdict;
+  return { ...verdict, why: excused(what, verdict.why).why };
+}
+
 export function instrumentNotes(
   { run, observations }: RecordedRun,
-  { verdict, doubts, findings }: VerdictRecord,
+  { verdict, why, doubts, findings }: VerdictRecord,
 ): string[] {
   const seen = ofInstruments.flatMap((kind) => incidentIn(observations, kind)?.what ?? []);
   const looksWrong = verdict === 'violation' || doubts.some(isSuspect);
   // An excused finding quotes its cause.
-  if (run.speed === undefined) return looksWrong && !findings.some(({ excuse }) => excuse) ? seen : [];
+  if (run.speed === undefined)
+    return looksWrong && !findings.some(({ excuse }) => excuse) ? seen.filter((what) => !why.includes(what)) : [];
   return [
     `the nodes' clocks ran ${run.speed} times as fast; times, leases and bounds are shown in real time, except inside logs and requests`,
     ...seen,

@@ -20,7 +20,7 @@ import { figuresOf, withinLimits } from './figures.ts';
 import { failedFinalIn, finalCheckers, unreadKeyChecks } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { incidentChecks } from './incident-checks.ts';
-import { instrumentNotes, unlessFromInstrument } from './instruments.ts';
+import { instrumentNotes, namingObstruction, unlessFromInstrument } from './instruments.ts';
 import { leaderCheckers } from './leaders.ts';
 import { logCheckers, panicChecks } from './logs.ts';
 import { isOverloaded, rateFigures } from './overload.ts';
@@ -120,7 +120,8 @@ export function verdictOf(recordedRun: RecordedRun, ofWorkload: readonly Finding
   const figures = limits && figuresOf(history, run.messages, findings);
   if (limits && figures) findings.push(...findingsOf(withinLimits(limits, figures, earlyEnd === undefined)));
 
-  const verdict = conclude(unlessFromInstrument(recordedRun, findings), checksNamingTimeout(checks, errors, timeoutMs));
+  const proven = unlessFromInstrument(recordedRun, findings);
+  const verdict = namingObstruction(recordedRun, conclude(proven, checksNamingTimeout(checks, errors, timeoutMs)));
   const notes = [
     ...latenessNotes(observations),
     ...instrumentNotes(recordedRun, verdict),

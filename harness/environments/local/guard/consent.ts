@@ -1,5 +1,5 @@
 /** The user's consent to run without a guard. */
-import { EnvironmentError, UsageError } from '../../../support/errors.ts';
+import { UsageError } from '../../../support/errors.ts';
 import { setting } from '../../../support/settings.ts';
 import { platformObstacle } from '../../tracer/build.ts';
 
@@ -15,14 +15,14 @@ export function isOutsideAllowed(): boolean {
 }
 
 /** The refusal of a run that has neither the overlay view nor the tracer. */
-export function unguardedFiles(whyNoView: string, whyNoTracer: string): EnvironmentError {
+export function unguardedFiles(whyNoView: string, whyNoTracer: string): UsageError {
   const why =
     whyNoView === whyNoTracer
       ? `, because ${whyNoView}`
       : `: there is no private view, because ${whyNoView}, and no tracer, because ${whyNoTracer}`;
   const compiler =
     platformObstacle() === undefined ? 'Install a C compiler (apt-get install gcc libc6-dev), or install' : 'Install';
-  return new EnvironmentError(
+  return new UsageError(
     `nothing can keep the nodes from changing your files outside the project and in node_modules${why}. ${compiler} Docker and use ${setting('environment', 'docker')}. To accept the risk, set ${consent}`,
   );
 }

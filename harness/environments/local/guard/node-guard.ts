@@ -4,7 +4,7 @@ import type { NodeName } from '../../../../nemesis/cluster.ts';
 import { roleOf, serviceRoles } from '../../../../system-under-test/contract/topology.ts';
 import { needsGuard } from '../../../config/guarded-systems.ts';
 import { defined } from '../../../support/defined.ts';
-import { EnvironmentError } from '../../../support/errors.ts';
+import { UsageError } from '../../../support/errors.ts';
 import { isWithin } from '../../../support/paths.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { Screen } from '../../tracer/tracer.ts';
@@ -12,7 +12,7 @@ import type { RunFiles } from '../view/run-files.ts';
 import { consent, isOutsideAllowed, unguardedFiles } from './consent.ts';
 import { FileScreen } from './file-screen.ts';
 import { guardObstacle } from './guard-obstacle.ts';
-import { namingScreen } from './naming-screen.ts';
+import { limitScreen } from './limit-screen.ts';
 import type { OutsideServers } from './outside-servers.ts';
 import { type RunSockets, realPathOf } from './run-sockets.ts';
 import { ServerScreen } from './server-screen.ts';
@@ -43,7 +43,7 @@ export class NodeGuard {
     this.#options = options;
   }
 
-  /** After the view is open, and before any node starts. @throws EnvironmentError if files or a database would be at risk */
+  /** After the view is open, and before any node starts. @throws UsageError if files or a database would be at risk */
   async prepare(): Promise<void> {
     const { plan, isOnMachineNetwork, view } = this.#options;
     const { system } = plan;
@@ -54,7 +54,7 @@ export class NodeGuard {
     const hasDatabase = serviceRoles(system.topology).length > 0;
     if (view.whyNoOverlay !== undefined && !isOutsideAllowed()) throw unguardedFiles(view.whyNoOverlay, obstacle);
     if (hasDatabase && !isOutsideAllowed())
-      throw new EnvironmentError(
+      throw new UsageError(
         `keeping the roles from your own databases needs the tracer, but ${obstacle}; make sure that the application uses only the run's databases, and set ${consent}`,
       );
     this.#obstacle = obstacle;
@@ -73,8 +73,9 @@ export class NodeGuard {
     if (!isGuarded || (this.#obstacle ?? service ?? recordedCalls) !== undefined) return undefined;
     const ofServers = isOnMachineNetwork ? [new ServerScreen({ node, outside, sockets, view })] : [];
     const ofFiles = view.copy === undefined ? [] : [this.#fileScreen(node)];
-    const ofNames = view.limits && this.mayTrace && node !== undefined ? [namingScreen(view, () => this.#hasLoad)] : [];
-    return combined([...ofServers, ...ofFiles, ...ofNames]);
+    const ofLimits =
+      view.limits && this.mayTrace && node !== undefined ? [limitScreen(view.limits, view, () => this.#hasLoad)] : [];
+    return combined([...ofServers, ...ofFiles, ...ofLimits]);
   }
 
   get notes(): string[] {

@@ -1,18 +1,19 @@
 /** Notices when a program meets a difference between the overlay view and the machine's own files. */
-import { constants } from 'node:fs';
+import { constants, readlinkSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { attempt } from '../../../support/paths.ts';
 import { textOf } from '../../../support/process-scan.ts';
 import type { ChangedFile } from '../../cluster/environment.ts';
 import { statsOf } from './changed-files.ts';
 import { type Mount, mountOf, readMounts } from './mount-table.ts';
 import type { OverlayView } from './overlay-view.ts';
 
-/** From a rename between mounts, changing the file of an unmapped owner, and removing a mount point. */
-const overlayErrors =
-  /\b(?:EXDEV|EOVERFLOW|EBUSY)\b|cross-device link|value too large for (?:defined )?data type|device or resource busy/i;
+/** From a rename between mounts, and from a change below the directory of an unmapped owner. */
+const overlayErrors = /\b(?:EXDEV|EOVERFLOW)\b|cross-device link|value too large for (?:defined )?data type/i;
+const busyErrors = /^.*(?:\bEBUSY\b|device or resource busy).*$/gim;
 const readOnlyErrors = /^.*(?:\bEROFS\b|read-only file system).*$/gim;
-/** The range and the path of a shared, read-only mapping. See proc_pid_maps(5). */
-const sharedMappings = /^(\S+) r-.s \S+ \S+ \S+ +(\/.*)$/gm;
+/** The range of a shared, read-only mapping of a file. See proc_pid_maps(5). */
+const sharedMappings = /^(\S+) r-.s \S+ \S+ \S+ +\//gm;
 
 const view = "the run's private view of the files";
 const remedy = "keep the path in {{directory}}, or add the directory that contains it to 'allowWrites'";
@@ -30,14 +31,19 @@ export class OverlayLimits {
     this.#ownMounts = readMounts(overlay.pid);
   }
 
-  /** A mapping ends with its process, so call this before a kill. */
+  /** `link` is an entry of /proc/PID/fd or /proc/PID/map_files, which has the mode of its descriptor. */
+  recordMapping(link: string): void {
+    // A writable descriptor already leads to the overlay's copy.
+    const isReadOnly = ((statsOf(link)?.mode ?? 0) & constants.S_IWUSR) === 0;
+    const path = isReadOnly ? attempt(() => readlinkSync(link)) : undefined;
+    if (path !== undefined) this.#mapped.add(path);
+  }
+
+  /** For processes without the tracer. A mapping ends with its process, so call this before a kill. */
   recordMappings(pids: readonly number[]): void {
     for (const pid of pids)
-      for (const [, range, path = ''] of textOf(`/proc/${pid}/maps`).matchAll(sharedMappings)) {
-        // This link has the mode of the descriptor. A writable one already leads to the copy.
-        const link = statsOf(`/proc/${pid}/map_files/${range}`);
-        if (link !== undefined && (link.mode & constants.S_IWUSR) === 0) this.#mapped.add(path);
-      }
+      for (const [, range] of textOf(`/proc/${pid}/maps`).matchAll(sharedMappings))
+        this.recordMapping(`/proc/${pid}/map_files/${range}`);
   }
 
   /** Before a call gives a file a new name. A program may hide the error, as `mv` does by copying the file. */
@@ -61,11 +67,17 @@ export class OverlayLimits {
   errorIn(log: string): string | undefined {
     const [error] = overlayErrors.exec(log) ?? [];
     if (error !== undefined) return `${view} may have caused the error '${error}'; ${remedy}`;
-    const lines = log.match(readOnlyErrors) ?? [];
-    const path = this.#view.readOnlyPaths.find((one) => lines.some((line) => line.includes(basename(one))));
+    // These two errors have other causes too, so their line must name a path that the view treats specially.
+    const mountPoint = namedIn(
+      log,
+      busyErrors,
+      this.#ownMounts.map(({ path }) => path),
+    );
+    if (mountPoint !== undefined) return `${view} has a mount at ${mountPoint}, which causes EBUSY; ${remedy}`;
+    const readOnly = namedIn(log, readOnlyErrors, this.#view.readOnlyPaths);
     return (
-      path &&
-      `${view} cannot cover ${path}, which is therefore read-only: it is a large file beside a mount, or has an unsuitable file system; add it to 'allowWrites'`
+      readOnly &&
+      `${view} cannot cover ${readOnly}, which is therefore read-only: it is a large file beside a mount, or has an unsuitable file system; add it to 'allowWrites'`
     );
   }
 
@@ -82,3 +94,11 @@ export class OverlayLimits {
     return isMountPoint || (isOlderDirectory && this.#view.isInOverlay(from));
   }
 }
+
+/** The first path whose name is in a line with such an error. */
+function namedIn(log: string, errors: RegExp, paths: readonly string[]): string | undefined {
+  const lines = log.match(errors) ?? [];
+  return paths.find((path) => path !== '/' && lines.some((line) => wordsOf(line).includes(wordsOf(basename(path)))));
+}
+
+const wordsOf = (text: string): string => ` ${text.split(/[\s/'"`:,\\]+/).join(' ')} `;

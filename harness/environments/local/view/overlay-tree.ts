@@ -59,6 +59,8 @@ export class OverlayTree {
   readonly root: string;
   readonly requests: MountRequest[] = [];
   readonly layers: Layer[] = [];
+  /** The named pipes that rebuilt directories need. Node cannot create them. */
+  readonly pipes: string[] = [];
   /** What the user may change on the machine, but not in this tree. */
   readonly readOnlyPaths: string[] = [];
   readonly #options: OverlayTreeOptions;
@@ -94,6 +96,7 @@ export class OverlayTree {
     const target = join(prefix, this.root, path);
     if (stats.isSymbolicLink()) symlinkSync(readlinkSync(path), target);
     else if (stats.isFile()) this.#copy(path, stats, target);
+    else if (stats.isFIFO()) this.pipes.push(join(this.root, path));
     // A socket is left out, so that its server is out of reach.
     if (!stats.isDirectory()) return;
     mkdirSync(target);
@@ -123,8 +126,6 @@ export class OverlayTree {
     const maxBytes = this.#options.project.files.has(path) ? maxEarlyBytes : maxCopiedBytes;
     if (stats.size <= maxBytes && mayAccess(path, constants.R_OK)) {
       copyFileSync(path, target, constants.COPYFILE_FICLONE);
-      // Build tools compare these.
-      utimesSync(target, stats.atime, stats.mtime);
       imitate(path, stats, target);
     } else {
       writeFileSync(target, '');
@@ -168,8 +169,9 @@ export class OverlayTree {
 const ancestry = (directory: string, top: string): string[] =>
   directory === top ? [] : [directory, ...ancestry(dirname(directory), top)];
 
-/** Gives this user the same access to `target` as to the original. */
-function imitate(original: string, { mode, uid, gid }: Stats, target: string): void {
+/** Gives `target` the times of the original, which build tools compare, and this user the same access to it. */
+function imitate(original: string, { mode, uid, gid, atime, mtime }: Stats, target: string): void {
+  utimesSync(target, atime, mtime);
   const isRoot = process.getuid?.() === 0;
   const isOwnable = isRoot && (uid !== 0 || gid !== 0);
   try {

@@ -140,7 +140,8 @@ async function mountTree(
   mkdirSync(join(older, 'entry'), { recursive: true });
   await namespace.run(isInMemory ? `mount -t tmpfs tmpfs ${shellWord(base)}` : ':');
   const prefix = `/proc/${namespace.pid}/root`;
-  const writable = realPaths([folder, homedir(), tmpdir(), '/tmp', '/var/tmp', userCache()]);
+  const usual = realPaths([folder, homedir(), tmpdir(), '/tmp', '/var/tmp', '/run/lock', userCache()]);
+  const writable = isRoot() ? usual : [...usual, ...project.foreign];
   const mounts = readMounts(namespace.pid).filter(({ path }) => path !== base);
   const tree = new OverlayTree({ base, prefix, mounts, writable, project, hasUserAttributes });
   const mountAll = (requests: readonly MountRequest[]): Promise<void> => {
@@ -151,6 +152,7 @@ async function mountTree(
   await mountAll(tree.requests).catch((error: unknown) =>
     mountAll(readOnlyInstead(tree, namespace.pid, [folder, dataRoot], error)),
   );
+  if (tree.pipes.length > 0) await namespace.run(`mkfifo ${tree.pipes.map(shellWord).join(' ')}`);
   assertReplaceable(join(prefix, tree.root, older));
   // A rename fails between two mounts, so a path gets none of its own if a shared directory contains it.
   const passed = outermost([...shared, dataRoot]);

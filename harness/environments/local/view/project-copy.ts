@@ -8,6 +8,7 @@ import {
   copyFileSync,
   existsSync,
   lchownSync,
+  linkSync,
   mkdirSync,
   readlinkSync,
   realpathSync,
@@ -45,6 +46,8 @@ export class ProjectCopy implements FileView {
   readonly #temporary = [tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].filter(existsSync).map((path) => realpathSync(path));
   /** What the run has created in the machine's temporary directories. */
   readonly #claimed = new Set<string>();
+  /** By device and inode, so that hard links stay one file. */
+  readonly #copies = new Map<string, string>();
   readonly #openedMs: number;
   readonly #copied = { files: 0, bytes: 0 };
 
@@ -122,13 +125,21 @@ export class ProjectCopy implements FileView {
     for (const name of namesIn(path)) {
       const entry = join(path, name);
       if (isInProject && areLinked && name === '.cache') continue;
-      this.#add(entry, areLinked || (copiesOnlyFiles && !statsOf(entry)?.isFile()) ? 'link' : 'copy');
+      const isLinked = areLinked || (copiesOnlyFiles && !statsOf(entry)?.isFile());
+      // Git rejects a repository whose HEAD is a link.
+      this.#add(entry, isLinked && !entry.endsWith('/.git/HEAD') ? 'link' : 'copy');
     }
     keepOwner(target, stats);
     chmodSync(target, stats.mode | 0o700);
   }
 
   #copyFile(path: string, stats: Stats, target: string): void {
+    const inode = `${stats.dev} ${stats.ino}`;
+    const earlier = this.#copies.get(inode);
+    if (earlier !== undefined) {
+      linkSync(earlier, target);
+      return;
+    }
     const copied = this.#copied;
     copied.files++;
     copied.bytes += stats.size;
@@ -143,6 +154,7 @@ export class ProjectCopy implements FileView {
       if (['EACCES', 'ENOENT'].includes(String((error as NodeJS.ErrnoException).code))) return;
       throw error;
     }
+    if (stats.nlink > 1) this.#copies.set(inode, target);
     keepOwner(target, stats);
     // Build tools compare these.
     utimesSync(target, stats.atime, stats.mtime);

@@ -33,6 +33,8 @@ export const isTooWide = (directory: string, dataRoot: string): boolean =>
 export interface ProjectListing {
   /** The directories whose entries were listed. */
   readonly directories: ReadonlySet<string>;
+  /** Those among them that belong to another user or group. */
+  readonly foreign: readonly string[];
   /** The regular files in them. */
   readonly files: ReadonlyMap<string, Stats>;
 }
@@ -54,5 +56,10 @@ export function listProject({ folder, dataRoot, store, shared }: ViewOptions): P
       else if (stats?.isDirectory() && hasOwnSubdirectories && !holdsDependencies(path)) pending.add(path);
     }
   }
-  return { directories, files };
+  return { directories, foreign: [...directories].filter(isForeign), files };
+}
+
+function isForeign(path: string): boolean {
+  const stats = statsOf(path);
+  return stats !== undefined && (stats.uid !== process.getuid?.() || stats.gid !== process.getgid?.());
 }

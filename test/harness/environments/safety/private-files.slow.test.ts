@@ -2,6 +2,7 @@
 
 import {
   existsSync,
+  linkSync,
   lstatSync,
   mkdirSync,
   readdirSync,
@@ -11,6 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { execa } from 'execa';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { userCache } from '../../../../harness/support/installation.ts';
@@ -148,6 +150,15 @@ describe.skipIf(process.platform !== 'linux').each(['on', 'off'])('with namespac
     expect(existsSync(join(project, 'new'))).toBe(false);
   });
 
+  test('hard links stay one file, and git finds its repository', async () => {
+    const script = () => 'echo x >> file; { cat linked; git symbolic-ref HEAD; } > cache/seen';
+    const { project, run } = machineWith(script, { allowWrites: ['cache'] });
+    linkSync(join(project, 'file'), join(project, 'linked'));
+    await execa('git', ['init', '--initial-branch', 'trunk'], { cwd: project });
+    await run(namespaces, '--nemesis', 'none', '--time-limit', '1s').ended;
+    expect(readFileSync(join(project, 'cache/seen'), 'utf8')).toBe("the user's filex\nrefs/heads/trunk\n");
+  });
+
   test('an admin command and the nodes share the view', nightly, async () => {
     const admin = {
       compact: { run: { command: ['sh', '-c', 'test -e started && rm -f file && echo x > cache/compacted'] } },
@@ -211,7 +222,7 @@ describe.skipIf(process.platform !== 'linux')('without namespaces and the tracer
   test('a system does not start', async () => {
     const { home, run } = machine();
     const { code, stderr } = await run('off', '--nemesis', 'none', '--time-limit', '1s').ended;
-    expect([code, readdirSync(join(home, 'cache'))]).toEqual([3, []]);
+    expect([code, readdirSync(join(home, 'cache'))]).toEqual([64, []]);
     expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/FAULTLINE_NAMESPACES is off.*docker.*FAULTLINE_ALLOW_OUTSIDE=all/);
   });
 

@@ -38,6 +38,12 @@ mapped = mmap.mmap(os.open('seed', os.O_RDONLY), 0, prot=mmap.PROT_READ)
 load = lambda: mapped[:]
 save = lambda data: os.pwrite(os.open('seed', os.O_WRONLY), data, 0)`;
 
+/** Its descriptor is older than the first write, but no mapping outlasts a read. */
+const briefMapping = `
+descriptor = os.open('seed', os.O_RDONLY)
+load = lambda: mmap.mmap(descriptor, 0, prot=mmap.PROT_READ)[:]
+save = lambda data: os.pwrite(os.open('seed', os.O_WRONLY), data, 0)`;
+
 const otherLink = (path: string) => `
 load = lambda: open('${path}', 'rb').read()
 save = lambda data: os.pwrite(os.open('seed', os.O_WRONLY), data, 0)`;
@@ -58,7 +64,10 @@ const operations = {
   },
 };
 
-async function verdictOf(storage: string, { seedBytes = 4096, link = '', sharesTemporary = false } = {}) {
+async function verdictOf(
+  storage: string,
+  { seedBytes = 4096, link = '', sharesTemporary = false, tracer = 'on' } = {},
+) {
   const root = scratchDirectory(onTestFinished);
   const project = join(root, 'project');
   const temporary = join(root, 'tmp');
@@ -73,7 +82,7 @@ async function verdictOf(storage: string, { seedBytes = 4096, link = '', sharesT
   const flags = ['--workload', 'register', '--nemesis', 'none', '--rate', '100', '--time-limit', '2s', '--json'];
   const { stdout } = await start(['run', '--system', 'system.yaml', '--store', join(root, 'store'), ...flags], {
     cwd: project,
-    env: { TMPDIR: temporary },
+    env: { TMPDIR: temporary, FAULTLINE_TRACER: tracer },
   }).ended;
   expect(readFileSync(join(project, 'seed'))).toEqual(Buffer.alloc(seedBytes));
   const { verdict, why } = JSON.parse(stdout);
@@ -91,14 +100,16 @@ describe.runIf(hasNamespaces)('in the view', () => {
   });
 
   test.for([
-    ['a read-only mapping of', mapping, { seedBytes: 4001 }],
+    ['a read-only mapping of', briefMapping, { seedBytes: 4001 }],
+    ['misses later writes', mapping, { seedBytes: 4001, tracer: 'off' }],
     ['its other hard links', otherLink('../link'), { link: '../link' }],
     ['cannot rename', renaming("'../tmp'"), {}],
   ] as const)('a run is undecided with the message: %s', async ([message, storage, options]) => {
     expect(await verdictOf(storage, options)).toMatch(new RegExp(`^undecided: .*private view.*${message}`));
   });
 
-  test('a lost write is a violation, although the server changes and maps files of the project', async () => {
-    expect(await verdictOf(`${mapping}\nos.open('seed', os.O_WRONLY)\nsave = lambda data: None`)).toMatch(/^violation/);
+  test('a lost write is a violation, although the server maps a file that it changes, and logs EBUSY', async () => {
+    const losing = `os.open('seed', os.O_WRONLY); print('queue: EBUSY', flush=True); save = lambda data: None`;
+    expect(await verdictOf(`${mapping}\n${losing}`)).toMatch(/^violation/);
   });
 });

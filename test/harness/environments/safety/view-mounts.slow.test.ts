@@ -55,8 +55,12 @@ describe.runIf(hasNamespaces && process.getuid?.() === 0)("an ordinary user's vi
   });
 
   test('lets a project with a mount change like any other', async () => {
-    const script = 'echo x >> large.db; ln large.db build/link; rm -r build; ls';
-    expect(await machine().run('mount -t tmpfs tmpfs packages', script)).toBe('large.db\npackages');
+    const script = 'test -p build/pipe; echo x >> large.db; ln large.db build/link; rm -r build; ls';
+    expect(await machine().run('mkfifo build/pipe; mount -t tmpfs tmpfs packages', script)).toBe('large.db\npackages');
+  });
+
+  test("takes new files in a directory of the project that is another user's", async () => {
+    expect(await machine().run('mkdir -m 1777 build/locks', 'touch build/locks/new; ls build/locks')).toBe('new');
   });
 
   test('keeps a read-only mount read-only, and its sockets out of reach', async () => {
