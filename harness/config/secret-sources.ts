@@ -4,6 +4,8 @@ import { minDistinctLength, type Secret } from '../../system-under-test/define/s
 
 /** Hiding a shorter value, such as a port or a switch, would protect nothing. */
 export const minLength = 6;
+/** For a value of the environment whose name says that it is a password. */
+const minPasswordLength = 4;
 
 /** A verdict reads these words in stored errors and logs, so hiding one could change it. */
 const reservedWord = new RegExp(
@@ -12,6 +14,7 @@ const reservedWord = new RegExp(
     'session|redirect|aborted|purpose|exhausted|drained|nothing|(?:message|element)s?|enospc|device|output|storagefull',
     '(?:corrupt|checksum|truncat|damage|malformed|shutting|exiting|assert|error|panick?|terminat|overflow)[a-z]{0,3}',
     'exception|critical|severe|warning|notice|thread|failed|called|internal|insufficient|memory|runtime|python',
+    'true|false|none|null|fatal|abort|crit|warn|info|debug|trace|disk|full|space|left|heap|reset|read|write',
     'node\\.js|v\\d+\\.\\d+\\.\\d+',
     // These are the nodes' own addresses, and the usual passwords that are also words of faultline's messages.
     'localhost|127\\.0\\.0\\.1|0\\.0\\.0\\.0|postgres|password|secret|faultline',
@@ -94,5 +97,7 @@ export function secretsOfPrivate(name: string, given: string): Secret[] {
   const plain = [value, ...parts].map(
     (text): Secret => [text, /^[a-z][\w -]{11,}$/i.test(text) ? 'message' : 'output'],
   );
-  return [...secretsOfDefined(name, value), ...plain.filter(canBeHidden)];
+  const isPassword = namesSecret(name, value) && value.length >= minPasswordLength && !reservedWord.test(value);
+  const short: Secret[] = isPassword && value.length < minLength ? [[value, 'output']] : [];
+  return [...secretsOfDefined(name, value), ...plain.filter(canBeHidden), ...short];
 }

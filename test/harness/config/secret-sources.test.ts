@@ -64,3 +64,9 @@ test('in a system file, a name marks a word as a secret', () => {
   expect(valuesOf(secretsOfArgument('--password', 'invented'))).toEqual(['invented']);
   expect(secretsOfDefined('SORT_KEY', 'created_at')).toEqual([]);
 });
+
+test('in the environment, a short value is a secret only if it is a password', () => {
+  expect(valuesOf(secretsOfPrivate('DB_PASSWORD', 'tiger'))).toEqual(['tiger']);
+  expect(secretsOfPrivate('PORT', '3000')).toEqual([]);
+  expect(secretsOfPrivate('REQUIRE_PASSWORD', 'true')).toEqual([]);
+});
