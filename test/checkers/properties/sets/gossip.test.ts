@@ -112,7 +112,9 @@ test('finds the kinds of violation that the definitions give', () => {
       const all = calls.filter(({ value }) => value === element);
       const possible = all.filter(({ outcome }) => outcome !== 'fail');
       const acknowledged = all.filter(({ outcome }) => outcome === 'ok');
-      const sightings = okReads(calls).filter((call) => has(call, element) && possible.some((add) => !before(call, add)));
+      const sightings = okReads(calls).filter(
+        (call) => has(call, element) && possible.some((add) => !before(call, add)),
+      );
       for (const call of okReads(calls)) {
         if (has(call, element)) {
           if (all.length > 0 && possible.length === 0) expected.add('phantom');
@@ -120,7 +122,8 @@ test('finds the kinds of violation that the definitions give', () => {
         } else {
           const witnesses = [...acknowledged, ...sightings];
           const isKnown = witnesses.some((witness) => before(witness, call));
-          const isShown = acknowledged.length === 0 && sightings.length > 0 && possible.some((add) => add.invoked < call.invoked);
+          const isShown =
+            acknowledged.length === 0 && sightings.length > 0 && possible.some((add) => add.invoked < call.invoked);
           const isLast = okReads(calls).every((other) => other.invoked <= call.invoked);
           const hasSettled = okReads(calls).some(({ phase }) => phase === 'final');
           if (call.phase === 'final' ? isKnown || isShown : isKnown && isLast && hasSettled) expected.add('lost');
