@@ -87,8 +87,9 @@ export function readsVersions({ operations }: SystemFile): boolean {
 
 const hasSafeMethod = ({ request }: Step): boolean => ['GET', 'HEAD'].includes(request.method);
 
-/** Some APIs also write with GET, so the method shows a read only beside a request with another method. */
-const readsByMethod = (step: Step, all: readonly Step[]): boolean => hasSafeMethod(step) && !all.every(hasSafeMethod);
+/** Some APIs also write with GET, so the method shows a read only beside a write with another method. */
+const readsByMethod = (step: Step, all: readonly Step[]): boolean =>
+  hasSafeMethod(step) && all.some((other) => !hasSafeMethod(other) && !other.harmless);
 
 const anyResponse: StatusTemplate = { request: { method: 'GET', path: '/' }, ready: true };
 

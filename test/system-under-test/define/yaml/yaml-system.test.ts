@@ -227,6 +227,7 @@ describe('the rule again', () => {
     ['a write before a harmless poll', [first('PUT'), last('GET', ', harmless: true')]],
     ['a write before another write', [first('POST'), last('POST')]],
     ['a write between a read and a poll', [first('GET', ', harmless: true'), first('PUT'), last('GET')]],
+    ['a GET before a harmless poll', [first('GET'), last('POST', ', harmless: true')]],
     ['a GET in an API that writes with GET', [first('GET'), last('GET')]],
   ])('does not repeat %s', async (_, steps) => {
     const { requests, outcome } = await exchange(systemWith('write', steps), write, losingOnce(steps));
