@@ -15,6 +15,7 @@ const reservedWord = new RegExp(
     '(?:corrupt|checksum|truncat|damage|malformed|shutting|exiting|assert|error|panick?|terminat|overflow)[a-z]{0,3}',
     'exception|critical|severe|warning|notice|thread|failed|called|internal|insufficient|memory|runtime|python',
     'true|false|none|null|fatal|abort|crit|warn|info|debug|trace|disk|full|space|left|heap|reset|read|write',
+    'reply|after|from|more|input|level|queue|empty|main|java',
     'node\\.js|v\\d+\\.\\d+\\.\\d+',
     // These are the nodes' own addresses, and the usual passwords that are also words of faultline's messages.
     'localhost|127\\.0\\.0\\.1|0\\.0\\.0\\.0|postgres|password|secret|faultline',

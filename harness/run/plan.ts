@@ -172,7 +172,8 @@ function requireSecrets(
   system: System,
   names: readonly string[] = [],
 ): void {
-  markPublic([system.name, request.system, ...names, ...declaredValues(system.options).ordinary]);
+  const ofFile = [...declaredValues(system.options).ordinary, ...(system.logPatterns?.errors ?? [])];
+  markPublic([system.name, request.system, ...names, ...ofFile]);
   const [hidden] = Object.entries(request.options).find(([, value]) => value === hiddenValue) ?? [];
   if (hidden !== undefined)
     throw new UsageError(

@@ -118,8 +118,8 @@ class Spelling {
   constructor(value: string, scope: Scope, isWord: boolean) {
     const all = value.match(units)!;
     const head = all.slice(0, headLength).map(sourceOf).join('');
-    // Checkers read the status in an error message.
-    const wordStart = '(?<!HTTP )(?<=^|[^a-zA-Z\\d]|%[\\dA-Fa-f]{2}|\\\\[nrt])';
+    // Checkers read the status in an error message. A word may follow an escape, or the code of a color.
+    const wordStart = '(?<!HTTP )(?<=^|[^a-zA-Z\\d]|%[\\dA-Fa-f]{2}|\\\\[nrt]|\\[[\\d;]{0,20}m)';
     this.literalHead = /^[a-z\d]{4}/i.exec(value)?.[0];
     this.#value = value;
     this.scope = scope;

@@ -3,7 +3,7 @@ import { failuresIn } from '../../store/diagnosis.ts';
 import { type Doubt, type DoubtKind, doubt, doubtRules, isSuspect, isSuspectKind } from '../../store/doubts.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { nsPerSecond } from '../../support/time.ts';
-import { patternOf } from '../replay/same-violation.ts';
+import { isSamePattern, patternOf } from '../replay/same-violation.ts';
 import { resembles } from './accepted.ts';
 import type { KeptFinding } from './kept-file.ts';
 import { requiredFaults, type WithFaults } from './test-faults.ts';
@@ -33,7 +33,7 @@ export function doubtsAfterAccepting(
       ({ kinds, messages = [], ...finding }) =>
         isSuspect(one) &&
         kinds.includes(one.kind) &&
-        messages.map(withoutNodeLists).includes(withoutNodeLists(patternOf(one.what))) &&
+        messages.some((kept) => isSamePattern(withoutNodeLists(kept), withoutNodeLists(patternOf(one.what)))) &&
         requiredFaults(finding).every((fault) => faults.includes(fault)),
     );
   const open = verdict.doubts.filter((one) => matchOf(one) === undefined);

@@ -4,7 +4,7 @@ import { defaultAcceptedFile, readAccepted } from '../../store/accepted-file.ts'
 import { type Diagnosis, failuresIn, type OtherFailure } from '../../store/diagnosis.ts';
 import { isSuspectKind } from '../../store/doubts.ts';
 import { unknownName } from '../../support/errors.ts';
-import { patternOf, type Sought } from '../replay/same-violation.ts';
+import { isSamePattern, patternOf, type Sought } from '../replay/same-violation.ts';
 import { type KeptFinding, keptDirectory, keptFiles, nameOfKept, readKept } from './kept-file.ts';
 
 export interface AcceptedFinding extends KeptFinding {
@@ -47,7 +47,7 @@ export function resembles(
 ): boolean {
   if (!finding.kinds.includes(kind)) return false;
   if (messages.length === 0) return !isKnownByMessage(finding);
-  return messages.some((message) => finding.messages?.includes(patternOf(message)));
+  return messages.some((message) => finding.messages?.some((kept) => isSamePattern(kept, patternOf(message))));
 }
 
 /** The first message of the failure that none of the findings has. */

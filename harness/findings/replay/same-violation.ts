@@ -47,3 +47,15 @@ export const patternOf = (message: string): string =>
     .replaceAll(/\d+/g, '#')
     .replaceAll(/\s+/g, ' ')
     .trim();
+
+/** A word may be hidden in only one of two patterns, because it is a secret only where the environment has it. */
+export const isSamePattern = (one: string, other: string): boolean =>
+  one === other || fillsHiddenWords(one, other) || fillsHiddenWords(other, one);
+
+function fillsHiddenWords(pattern: string, redacted: string): boolean {
+  const parts = redacted.split('***');
+  // Without a visible word, it would match any message.
+  if (parts.length === 1 || !/\w/.test(redacted)) return false;
+  const literals = parts.map((part) => part.replaceAll(/[^\w ]/g, '\\$&'));
+  return new RegExp(`^${literals.join('\\S+')}$`).test(pattern);
+}

@@ -77,6 +77,12 @@ test('a word or a number of the environment is hidden in output, but not in a st
   expect(redactor.event({ index: 0, time: 0, process: 0, type: 'ok', f: 'read', value: text }).value).toBe(text);
 });
 
+test('a short password is found in color', () => {
+  expect(redactorWith({ DB_PASSWORD: 'invented' }).text('as \x1b[1;32minvented\x1b[39m')).toBe(
+    'as \x1b[1;32m***\x1b[39m',
+  );
+});
+
 test('a credential is found by a name that is itself the value of a variable', () => {
   expect(redactorWith({ SCHEME: 'Bearer' }).text('sent Bearer inventedinlog')).toBe('sent *** ***');
 });
