@@ -18,7 +18,7 @@ const writes = flags.O_WRONLY | flags.O_RDWR | flags.O_CREAT | flags.O_TRUNC;
 export const linkedFile: Readonly<Record<string, PathArgument>> = { link: [0], linkat: [1, 0] };
 const maxLinks = 40;
 
-const fileRules: readonly StorageRule[] = [
+export const fileRules: readonly StorageRule[] = [
   ...storageRules.filter(({ paths }) => paths !== undefined),
   ...attributeRules,
 ].map(

@@ -1,12 +1,14 @@
 /** Notices when a program meets a difference between the overlay view and the machine's own files. */
-import { constants, readlinkSync } from 'node:fs';
+import { constants, existsSync, readlinkSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { attempt } from '../../../support/paths.ts';
 import { textOf } from '../../../support/process-scan.ts';
 import type { ChangedFile } from '../../cluster/environment.ts';
 import { statsOf } from './changed-files.ts';
 import { type Mount, mountOf, readMounts } from './mount-table.ts';
+import { mayAccess } from './overlay-tree.ts';
 import type { OverlayView } from './overlay-view.ts';
+import { isForeign } from './project.ts';
 
 /** From a rename between mounts, and from a change below the directory of an unmapped owner. */
 const overlayErrors = /\b(?:EXDEV|EOVERFLOW)\b|cross-device link|value too large for (?:defined )?data type/i;
@@ -50,6 +52,14 @@ export class OverlayLimits {
   recordNaming(call: 'rename' | 'link', from: string, to: string): void {
     if (this.#refusal !== undefined || !this.#refuses(call, from, to)) return;
     this.#refusal = `${view} cannot ${call} ${from} to ${to}; keep both paths in {{directory}} or $TMPDIR, or add a directory that contains both to 'allowWrites'`;
+  }
+
+  /** Before a call creates a file, or opens it for writing. A program may exit without logging the error. */
+  recordChange(path: string): void {
+    if (this.#refusal !== undefined) return;
+    const foreign = this.#view.uncopiedPathsTo(path).find(isForeign);
+    if (foreign === undefined || !mayAccess(existsSync(path) ? path : dirname(path), constants.W_OK)) return;
+    this.#refusal = `${view} cannot change ${path}, because ${foreign} belongs to another user or group; ${remedy}`;
   }
 
   /** Describes a difference that a process has met, whether or not it got an error. */

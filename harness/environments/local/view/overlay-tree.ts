@@ -166,7 +166,7 @@ export class OverlayTree {
 }
 
 /** The directory and its parents, without `top`. */
-const ancestry = (directory: string, top: string): string[] =>
+export const ancestry = (directory: string, top: string): string[] =>
   directory === top ? [] : [directory, ...ancestry(dirname(directory), top)];
 
 /** Gives `target` the times of the original, which build tools compare, and this user the same access to it. */
@@ -182,7 +182,7 @@ function imitate(original: string, { mode, uid, gid, atime, mtime }: Stats, targ
   chmodSync(target, mayAccess(original, constants.W_OK) ? mode | 0o200 : mode & ~0o222);
 }
 
-function mayAccess(path: string, mode: number): boolean {
+export function mayAccess(path: string, mode: number): boolean {
   try {
     accessSync(path, mode);
     return true;

@@ -1,7 +1,7 @@
 /** A copy-on-write view of all files, in a mount namespace. It needs Linux 5.11, but not root. */
 import { existsSync, mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { shellWord } from '../../../support/format.ts';
 import { userCache } from '../../../support/installation.ts';
 import { removeTree } from '../../../support/locked-files.ts';
@@ -13,7 +13,7 @@ import { listFiles, statsOf } from './changed-files.ts';
 import { copyEarly } from './early-copies.ts';
 import type { FileView, ViewOptions } from './file-view.ts';
 import { formatFstab, type MountRequest, readMounts } from './mount-table.ts';
-import { OverlayTree } from './overlay-tree.ts';
+import { ancestry, OverlayTree } from './overlay-tree.ts';
 import { listProject, type ProjectListing } from './project.ts';
 
 /** An overlay hides the servers behind its sockets. These belong to the C library, or take a program's log. */
@@ -86,6 +86,15 @@ export class OverlayView implements FileView {
   isInOverlay(path: string): boolean {
     const isCovered = this.#tree.layers.some((layer) => isWithin(path, layer.path));
     return isCovered && this.isPrivate(path) && !isWithin(path, this.#options.dataRoot);
+  }
+
+  /** The path and those of its parents that an overlay must copy before the path can change. */
+  uncopiedPathsTo(path: string): string[] {
+    const layer = this.#tree.layers.findLast((one) => isWithin(path, one.path));
+    if (layer === undefined || !this.isInOverlay(path)) return [];
+    return ancestry(path, layer.path).filter(
+      (one) => statsOf(join(layer.upper, relative(layer.path, one))) === undefined,
+    );
   }
 
   isCopiedEarly(path: string): boolean {

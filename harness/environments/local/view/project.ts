@@ -59,7 +59,7 @@ export function listProject({ folder, dataRoot, store, shared }: ViewOptions): P
   return { directories, foreign: [...directories].filter(isForeign), files };
 }
 
-function isForeign(path: string): boolean {
+export function isForeign(path: string): boolean {
   const stats = statsOf(path);
   return stats !== undefined && (stats.uid !== process.getuid?.() || stats.gid !== process.getgid?.());
 }

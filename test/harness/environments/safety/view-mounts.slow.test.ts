@@ -14,6 +14,7 @@ const inView = `
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { OverlayView } from '${join(import.meta.dirname, '../../../../harness/environments/local/view/overlay-view.ts')}';
+import { OverlayLimits } from '${join(import.meta.dirname, '../../../../harness/environments/local/view/overlay-limits.ts')}';
 import { enteringWords } from '${join(import.meta.dirname, '../../../../harness/support/view-entry.ts')}';
 process.setgroups([]);
 process.setgid(${nobody});
@@ -22,6 +23,9 @@ const dataRoot = mkdtempSync(process.env.TMPDIR + '/run-');
 const view = await OverlayView.open({ dataRoot, folder: process.cwd(), store: dataRoot, shared: [], parent: [] });
 const [program, ...words] = [...enteringWords(view.entry), 'sh', '-ec', process.argv[1]];
 try {
+  const limits = new OverlayLimits(view);
+  for (const path of process.argv.slice(2)) limits.recordChange(path);
+  console.log(limits.metWith([]) ?? '');
   execFileSync(program, words, { stdio: 'inherit' });
 } finally {
   await view.close();
@@ -34,11 +38,13 @@ function machine() {
     mkdirSync(join(root, directory), { recursive: true });
   writeFileSync(join(project, 'build/old'), '');
   writeFileSync(join(project, 'large.db'), Buffer.alloc(17 * 2 ** 20));
-  const run = async (mounts: string, script: string) => {
+  const run = async (mounts: string, script: string, ...changed: string[]) => {
     const prepare = `chown -R ${nobody}:${nobody} ..\n${mounts}\nexec "$@"`;
-    const node = [process.execPath, '--input-type=module', '-e', inView, script];
+    const node = [process.execPath, '--input-type=module', '-e', inView, script, ...changed];
     const env = { HOME: root, TMPDIR: join(root, 'tmp') };
-    return (await execa('unshare', ['--mount', 'sh', '-ec', prepare, 'sh', ...node], { cwd: project, env })).stdout;
+    return (
+      await execa('unshare', ['--mount', 'sh', '-ec', prepare, 'sh', ...node], { cwd: project, env })
+    ).stdout.trim();
   };
   return { root, run };
 }
@@ -61,6 +67,14 @@ describe.runIf(hasNamespaces && process.getuid?.() === 0)("an ordinary user's vi
 
   test("takes new files in a directory of the project that is another user's", async () => {
     expect(await machine().run('mkdir -m 1777 build/locks', 'touch build/locks/new; ls build/locks')).toBe('new');
+  });
+
+  test("predicts that a change below another user's directory fails, unless it would fail outside too", async () => {
+    const { root, run } = machine();
+    const prepare = 'mkdir -p ../volume/system; mkdir -p -m 1777 ../volume/locks';
+    const create = 'touch ../volume/locks/new 2>/dev/null || echo refused';
+    const changed = ['project/build/new', 'volume/system/new', 'volume/locks/new'].map((path) => join(root, path));
+    expect(await run(prepare, create, ...changed)).toMatch(/cannot change \S+locks\/new, because .*\nrefused$/);
   });
 
   test('keeps a read-only mount read-only, and its sockets out of reach', async () => {
